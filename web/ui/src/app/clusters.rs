@@ -57,12 +57,36 @@ pub fn Clusters(
     );
     view! {
         <div class="clusters">
-            <button class="opens-form drops" type="button" data-testid=Control::ClusterMenu.test_id() aria-haspopup="dialog" aria-controls="cluster-menu" title="The cluster's menu"
-                aria-expanded=move || is_open.get().to_string() on:click=move |_| navigation.toggle_menu(Menu::Clusters)>
-                <span translate="no">{name}</span><span>{move || Some(size(shown.members.read().len())).filter(|size| !size.is_empty()).map(|size| format!(" · {size}"))}</span>
+            <button
+                class="opens-form drops"
+                type="button"
+                data-testid=Control::ClusterMenu.test_id()
+                aria-haspopup="dialog"
+                aria-controls="cluster-menu"
+                title="The cluster's menu"
+                aria-expanded=move || is_open.get().to_string()
+                on:click=move |_| navigation.toggle_menu(Menu::Clusters)
+            >
+                <span translate="no">{name}</span>
+                <span>
+                    {move || {
+                        Some(size(shown.members.read().len()))
+                            .filter(|size| !size.is_empty())
+                            .map(|size| format!(" · {size}"))
+                    }}
+                </span>
             </button>
-            <div class="card raised menu over-map" id="cluster-menu" role="dialog" aria-label="Cluster" hidden=move || !is_open.get() on:click:capture=guard_double_clicks()>
-                <Later or=is_open><ClusterActions client shown controls guide actions is_open /></Later>
+            <div
+                class="card raised menu over-map"
+                id="cluster-menu"
+                role="dialog"
+                aria-label="Cluster"
+                hidden=move || !is_open.get()
+                on:click:capture=guard_double_clicks()
+            >
+                <Later or=is_open>
+                    <ClusterActions client shown controls guide actions is_open />
+                </Later>
             </div>
         </div>
     }
@@ -133,9 +157,26 @@ fn ClusterActions(
         );
         view! {
             <li>
-                <a data-testid=format!("cluster-{name}") href=format!("?cluster={name}") target="_blank" rel="noopener"
-                    on:click=move |event| follow_link(&event, client, guide, shown)><span translate="no">{label}</span>" "<small>{size(nodes)}</small></a>
-                <button class="quiet" type="button" data-testid=hook aria-label=about on:click=move |_| asked.set(Some(name.clone()))>"Delete…"</button>
+                <a
+                    data-testid=format!("cluster-{name}")
+                    href=format!("?cluster={name}")
+                    target="_blank"
+                    rel="noopener"
+                    on:click=move |event| follow_link(&event, client, guide, shown)
+                >
+                    <span translate="no">{label}</span>
+                    " "
+                    <small>{size(nodes)}</small>
+                </a>
+                <button
+                    class="quiet"
+                    type="button"
+                    data-testid=hook
+                    aria-label=about
+                    on:click=move |_| asked.set(Some(name.clone()))
+                >
+                    "Delete…"
+                </button>
             </li>
         }
     };
@@ -143,13 +184,32 @@ fn ClusterActions(
         all.retain(|(name, _)| !is_own(name));
         let is_alone = all.is_empty();
         view! {
-            <p class="new">{if can.time { "New simulation" } else { "New cluster" }}<span>{[2, 3, 5].map(|nodes| view! { <NewCluster client shown guide stored taken nodes /> })}</span></p>
-            <a href="?engine=sim&rules=paper&logs=1-1-1-1-1" target="_blank" rel="noopener" data-testid="first-election">"Simulate a first election"<small>"new tab"</small></a>
-            <p class="new" id="other-clusters" hidden=is_alone>"Other clusters in this browser"</p>
+            <p class="new">
+                {if can.time { "New simulation" } else { "New cluster" }}
+                <span>{[2, 3, 5].map(|nodes| view! { <NewCluster client shown guide stored taken nodes /> })}</span>
+            </p>
+            <a
+                href="?engine=sim&rules=paper&logs=1-1-1-1-1"
+                target="_blank"
+                rel="noopener"
+                data-testid="first-election"
+            >
+                "Simulate a first election"
+                <small>"new tab"</small>
+            </a>
+            <p class="new" id="other-clusters" hidden=is_alone>
+                "Other clusters in this browser"
+            </p>
             <ul aria-labelledby="other-clusters">{all.into_iter().map(row).collect_view()}</ul>
         }
     };
-    let entry = move |panel| view! { <PanelButton panel on:click=move |_| actions.navigation.leave_menu()>"…"</PanelButton> };
+    let entry = move |panel| {
+        view! {
+            <PanelButton panel on:click=move |_| actions.navigation.leave_menu()>
+                "…"
+            </PanelButton>
+        }
+    };
     let can_reset = client
         .cluster()
         .room()
@@ -157,18 +217,37 @@ fn ClusterActions(
     view! {
         <div hidden=move || asked.read().is_some()>
             <div class="items">
-                <Show when=move || controls.can_change_members() && !shown.viewing.get()><AddNodes controls actions /></Show>
+                <Show when=move || controls.can_change_members() && !shown.viewing.get()>
+                    <AddNodes controls actions />
+                </Show>
                 {entry(Panel::Files)}
                 {(can.disks || can.users).then(|| entry(Panel::Etcd))}
             </div>
             <div class="items">
-                {can.disks.then(|| view! {
-                    <button type="button" data-testid="restart-cluster" hidden=shown.viewing on:click=move |_| asked.set(Some(own.to_owned()))>"Start over…"</button>
-                })}
-                {can_reset.then(|| entry(Panel::Reset))}
+                {can
+                    .disks
+                    .then(|| {
+                        view! {
+                            <button
+                                type="button"
+                                data-testid="restart-cluster"
+                                hidden=shown.viewing
+                                on:click=move |_| asked.set(Some(own.to_owned()))
+                            >
+                                "Start over…"
+                            </button>
+                        }
+                    })} {can_reset.then(|| entry(Panel::Reset))}
             </div>
             // These come last, because they are read when the menu opens, and would move the others.
-            {(can.disks || can.time).then(|| view! { <div class="items" hidden=shown.viewing>{move || stored.get().map(others)}</div> })}
+            {(can.disks || can.time)
+                .then(|| {
+                    view! {
+                        <div class="items" hidden=shown.viewing>
+                            {move || stored.get().map(others)}
+                        </div>
+                    }
+                })}
         </div>
         {move || asked.get().map(question)}
         <ActionMessage action hook="clusters-told" />
@@ -227,8 +306,18 @@ fn NewCluster(
         ""
     };
     view! {
-        <a class="button" data-testid=format!("new-cluster-{nodes}") href=new_link(client, &free_name(), nodes) target="_blank" rel="noopener" on:click=follow
-            on:auxclick=move |event| _ = prepare(&event) on:contextmenu=move |event| _ = prepare(&event)>{format!("{nodes} nodes{archive}")}</a>
+        <a
+            class="button"
+            data-testid=format!("new-cluster-{nodes}")
+            href=new_link(client, &free_name(), nodes)
+            target="_blank"
+            rel="noopener"
+            on:click=follow
+            on:auxclick=move |event| _ = prepare(&event)
+            on:contextmenu=move |event| _ = prepare(&event)
+        >
+            {format!("{nodes} nodes{archive}")}
+        </a>
     }
 }
 

@@ -53,20 +53,43 @@ pub fn Column(
     });
     view! {
         <div class="column" class:begun=has_begun>
-            <Show when=move || shown.foreign.get()><Findings player selection /></Show>
-            <Show when=move || virtual_time.with(|moment| moment.game.is_some())><PuzzlePanel client virtual_time marked named=guide.entry /></Show>
-            {(capabilities.control && !shown.is_puzzle).then(|| view! {
-                <Guide guide client controls player virtual_time summary marked>
-                    <Later or=move || replay.is_on()><Narrator shown /><LastResult shown measuring /></Later>
-                </Guide>
-            })}
+            <Show when=move || shown.foreign.get()>
+                <Findings player selection />
+            </Show>
+            <Show when=move || virtual_time.with(|moment| moment.game.is_some())>
+                <PuzzlePanel client virtual_time marked named=guide.entry />
+            </Show>
+            {(capabilities.control && !shown.is_puzzle)
+                .then(|| {
+                    view! {
+                        <Guide guide client controls player virtual_time summary marked>
+                            <Later or=move || replay.is_on()>
+                                <Narrator shown />
+                                <LastResult shown measuring />
+                            </Later>
+                        </Guide>
+                    }
+                })}
             <div class="data-panel">
-                <Write client shown controls typed=keys.typed list requests show_steps=move |index| { diagram.need(); selection.ask(index); } />
+                <Write
+                    client
+                    shown
+                    controls
+                    typed=keys.typed
+                    list
+                    requests
+                    show_steps=move |index| {
+                        diagram.need();
+                        selection.ask(index);
+                    }
+                />
                 {capabilities.disks.then(|| view! { <Counter client shown ledger summary is_guided=guide.runs /> })}
                 <RecentKeys shown source=keys list />
                 <Verdict shown verdict=reports.verdict />
             </div>
-            <Show when=move || draws_all.get() && !shown.is_puzzle || selection.index().is_some()><Entry shown selection /></Show>
+            <Show when=move || draws_all.get() && !shown.is_puzzle || selection.index().is_some()>
+                <Entry shown selection />
+            </Show>
         </div>
     }
 }

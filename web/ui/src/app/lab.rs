@@ -65,20 +65,38 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
             || live.endurance.read().is_some() && !shown.is_past()
     });
     view! {
-        <main class="lab" class:machines=!capabilities.control class:foreign=shown.foreign class:saved=shown.viewing class:puzzle=shown.is_puzzle class:paper-rules=shown.is_paper class:projector=is_for_projector class:messages=diagram.is_open class:panel-below=move || navigation.panel().is_some_and(Panel::is_below_map)
-            class:measure-open=move || navigation.panel() == Some(Panel::Measure) class:inside-open=move || navigation.inspected_node().is_some()
+        <main
+            class="lab"
+            class:machines=!capabilities.control
+            class:foreign=shown.foreign
+            class:saved=shown.viewing
+            class:puzzle=shown.is_puzzle
+            class:paper-rules=shown.is_paper
+            class:projector=is_for_projector
+            class:messages=diagram.is_open
+            class:panel-below=move || navigation.panel().is_some_and(Panel::is_below_map)
+            class:measure-open=move || navigation.panel() == Some(Panel::Measure)
+            class:inside-open=move || navigation.inspected_node().is_some()
             on:pointerover=move |event| {
                 if program::is_whole() {
                     mark_node(&event);
                 }
-            }>
+            }
+        >
             <Map shown controls details marked is_strip request=requests.shown action=below_map />
             <Inside client shown controls guide_step=guide.step />
-            {capabilities.logs.then(|| view! {
-                <Logs shown selection named=guide.entry labels=guide.labels details marked>
-                    <div class="openers"><Openers shown diagram /><DetailsButton details /></div>
-                </Logs>
-            })}
+            {capabilities
+                .logs
+                .then(|| {
+                    view! {
+                        <Logs shown selection named=guide.entry labels=guide.labels details marked>
+                            <div class="openers">
+                                <Openers shown diagram />
+                                <DetailsButton details />
+                            </div>
+                        </Logs>
+                    }
+                })}
             <Later or=move || capabilities.time || shown.viewing.get() || details.get()>
                 <Diagram player client selection details is_open=diagram.is_open />
             </Later>

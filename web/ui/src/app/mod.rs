@@ -51,9 +51,19 @@ pub fn App(client: Client) -> impl IntoView {
     // Once it is built, the style sheet hides it behind a node's view.
     let has_cluster_page = Memo::new(move |had| had == Some(&true) || viewed.get().is_none());
     view! {
-        {move || viewed.get().map(|id| view! { <NodeView id client live shown controls summary notices=reports.notices /> }.into_any())}
-        <Show when=move || has_cluster_page.get()><ClusterPage app /></Show>
-        <Later or=move || reports.reset.read().is_some()><ResetScreen reset=reports.reset /></Later>
+        {move || {
+            viewed
+                .get()
+                .map(|id| {
+                    view! { <NodeView id client live shown controls summary notices=reports.notices /> }.into_any()
+                })
+        }}
+        <Show when=move || has_cluster_page.get()>
+            <ClusterPage app />
+        </Show>
+        <Later or=move || reports.reset.read().is_some()>
+            <ResetScreen reset=reports.reset />
+        </Later>
     }
 }
 
@@ -93,8 +103,14 @@ fn ClusterPage(app: AppState) -> impl IntoView {
     let all = move || draws_all.get() && !shown.is_puzzle;
     view! {
         <Show when=move || !shown.is_puzzle fallback=PuzzleBar>
-            <Bar shown controls summary tab_name is_guided=guide.runs
-                clusters=view! { <Clusters client shown controls guide below=below_map /> }.into_any()>
+            <Bar
+                shown
+                controls
+                summary
+                tab_name
+                is_guided=guide.runs
+                clusters=view! { <Clusters client shown controls guide below=below_map /> }.into_any()
+            >
                 {capabilities.control.then(|| view! { <LearnButton guide /> })}
                 <Entries shown shortcuts controls />
             </Bar>
@@ -106,6 +122,8 @@ fn ClusterPage(app: AppState) -> impl IntoView {
         <Later>{untrack(|| shown::heartbeats::sample(client, shown))}{widgets::input::guard_behind_dialogs()}</Later>
         <Lab app below_map />
         {(capabilities.control && !shown.is_puzzle).then(|| view! { <Learn guide client shown /> })}
-        <Show when=all><ShortcutsDialog shortcuts /></Show>
+        <Show when=all>
+            <ShortcutsDialog shortcuts />
+        </Show>
     }
 }

@@ -128,8 +128,23 @@ pub fn Openers(shown: Shown, diagram: DiagramSwitch) -> impl IntoView {
         }
     };
     view! {
-        <button type="button" data-testid="show-diagram" aria-controls="diagram"
-            aria-expanded=move || diagram.is_open.get().to_string() on:click=move |_| diagram.toggle()>"Messages"</button>
-        <button type="button" class="show-inside" data-testid="show-inside" hidden=move || !shown.has_inside() on:click=look_inside>"Inside a node"</button>
+        <button
+            type="button"
+            data-testid="show-diagram"
+            aria-controls="diagram"
+            aria-expanded=move || diagram.is_open.get().to_string()
+            on:click=move |_| diagram.toggle()
+        >
+            "Messages"
+        </button>
+        <button
+            type="button"
+            class="show-inside"
+            data-testid="show-inside"
+            hidden=move || !shown.has_inside()
+            on:click=look_inside
+        >
+            "Inside a node"
+        </button>
     }
 }

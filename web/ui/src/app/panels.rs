@@ -46,12 +46,20 @@ pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) 
             Panel::Measure => return view! { <Measure measuring player time speed=reports.measured /> }.into_any(),
             Panel::Settings if capabilities.control => view! {
                 <SettingsForm controls viewing>
-                    {capabilities.time.then(|| view! { <BreakRaft client virtual_time close=move || navigation.close_panel(Panel::Settings) /> })}
+                    {capabilities
+                        .time
+                        .then(|| {
+                            view! {
+                                <BreakRaft client virtual_time close=move || navigation.close_panel(Panel::Settings) />
+                            }
+                        })}
                 </SettingsForm>
             }.into_any(),
             Panel::Files => view! {
                 {capabilities.disks.then(|| view! { <ClusterFiles client work /> })}
-                <Runs client history=live.history /><Link client experiment=guide.experiment /><History client />
+                <Runs client history=live.history />
+                <Link client experiment=guide.experiment />
+                <History client />
             }.into_any(),
             Panel::Etcd if capabilities.disks || capabilities.users => view! { <Moving client work /> }.into_any(),
             Panel::Room if room.is_some() => view! { <RoomPanel client shown /> }.into_any(),
@@ -61,7 +69,12 @@ pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) 
             Panel::About => view! { <About /> }.into_any(),
             Panel::Settings | Panel::Etcd | Panel::Room => return ().into_any(),
         };
-        view! { <PanelFrame panel viewing>{content}</PanelFrame> }.into_any()
+        view! {
+            <PanelFrame panel viewing>
+                {content}
+            </PanelFrame>
+        }
+        .into_any()
     };
     Panel::ALL.map(|panel| view! { <Lazy panel>{draw(panel)}</Lazy> })
 }

@@ -10,10 +10,15 @@ pub const DIAGRAM_DETAILS: &str = "diagram-details";
 #[component]
 pub fn DetailsButton(details: RwSignal<bool>) -> impl IntoView {
     view! {
-        <button type="button" class="details-button" data-testid="details" aria-expanded=move || details.get().to_string()
+        <button
+            type="button"
+            class="details-button"
+            data-testid="details"
+            aria-expanded=move || details.get().to_string()
             aria-controls=format!("{MAP_DETAILS} {LOGS_DETAILS} {DIAGRAM_DETAILS}")
             title="Heartbeats, match and next, zoom, pictures"
-            on:click=move |_| details.update(|it| *it = !*it)>
+            on:click=move |_| details.update(|it| *it = !*it)
+        >
             "Details"
         </button>
     }

@@ -18,8 +18,14 @@ pub fn Notices(client: Client, notices: RwSignal<Vec<Notice>>) -> impl IntoView 
         focus(list.get_untracked().as_ref());
     };
     view! {
-        <section class="notices" aria-label="Notices" aria-live="polite" tabindex="-1"
-            data-testid="notices" node_ref=list>
+        <section
+            class="notices"
+            aria-label="Notices"
+            aria-live="polite"
+            tabindex="-1"
+            data-testid="notices"
+            node_ref=list
+        >
             {move || {
                 let notices = notices.get().into_iter().enumerate();
                 notices

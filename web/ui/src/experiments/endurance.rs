@@ -27,9 +27,16 @@ pub fn Endurance(
     let is_open = Memo::new(move |_| board.read().is_some());
     move || {
         is_open.get().then(|| {
-        let board = Memo::new(move |_| board.get().unwrap_or_default());
-        view! { <Styled file="endurance.css"><div id="experiment-view"><Panel client board lesson /></div></Styled> }.into_any()
-    })
+            let board = Memo::new(move |_| board.get().unwrap_or_default());
+            view! {
+                <Styled file="endurance.css">
+                    <div id="experiment-view">
+                        <Panel client board lesson />
+                    </div>
+                </Styled>
+            }
+            .into_any()
+        })
     }
 }
 
@@ -84,8 +91,21 @@ fn Panel(client: Client, board: Memo<Board>, lesson: RwSignal<Option<String>>) -
         <section class="endurance" data-testid="endurance" aria-labelledby="endurance-title">
             <div class="head">
                 <h2 id="endurance-title">{title}</h2>
-                <button type="button" class="move-node" data-testid="endurance-move" hidden=move || board.read().stage != Stage::Writing on:click=once_per_click(move_node)>"Move a node to a new tab"</button>
-                <button type="button" class:stop=move || !is_done() data-testid=move || if is_done() { "endurance-close" } else { "endurance-stop" } on:click=end>
+                <button
+                    type="button"
+                    class="move-node"
+                    data-testid="endurance-move"
+                    hidden=move || board.read().stage != Stage::Writing
+                    on:click=once_per_click(move_node)
+                >
+                    "Move a node to a new tab"
+                </button>
+                <button
+                    type="button"
+                    class:stop=move || !is_done()
+                    data-testid=move || if is_done() { "endurance-close" } else { "endurance-stop" }
+                    on:click=end
+                >
                     {move || if is_done() { "Show the logs" } else { "Stop" }}
                 </button>
             </div>
@@ -115,12 +135,50 @@ fn totals(figures: &Figures) -> impl IntoView + use<> {
         (missing, _) => (grouped(missing), "bad"),
     };
     [
-        ("deaths", grouped(deaths(|_| true)), format!("{noun}, {} hit both nodes", grouped(deaths(|death| death.kind == Kind::Both))), ""),
-        ("acknowledged", grouped(figures.acknowledged), "writes acknowledged".to_owned(), ""),
-        ("missing", missing, "missing when read back".to_owned(), look),
-        ("median", duration(figures.median_wait_ms), "median wait after a death".to_owned(), ""),
-        ("longest", duration(figures.longest_wait_ms), "longest wait".to_owned(), ""),
-    ].map(|(name, value, label, look)| view! { <div><dt>{label}</dt><dd class=look data-testid=format!("endurance-{name}") translate="no">{value}</dd></div> })
+        (
+            "deaths",
+            grouped(deaths(|_| true)),
+            format!(
+                "{noun}, {} hit both nodes",
+                grouped(deaths(|death| death.kind == Kind::Both))
+            ),
+            "",
+        ),
+        (
+            "acknowledged",
+            grouped(figures.acknowledged),
+            "writes acknowledged".to_owned(),
+            "",
+        ),
+        (
+            "missing",
+            missing,
+            "missing when read back".to_owned(),
+            look,
+        ),
+        (
+            "median",
+            duration(figures.median_wait_ms),
+            "median wait after a death".to_owned(),
+            "",
+        ),
+        (
+            "longest",
+            duration(figures.longest_wait_ms),
+            "longest wait".to_owned(),
+            "",
+        ),
+    ]
+    .map(|(name, value, label, look)| {
+        view! {
+            <div>
+                <dt>{label}</dt>
+                <dd class=look data-testid=format!("endurance-{name}") translate="no">
+                    {value}
+                </dd>
+            </div>
+        }
+    })
 }
 
 #[component]
@@ -183,29 +241,69 @@ fn Plot(board: Memo<Board>, has_archive: bool) -> impl IntoView {
         }) + &range.unwrap_or_default()
     };
     // A restore changes the ids.
-    let name = move |(lane, id)| view! { <span>{if has_archive { if lane == 0 { "first" } else { "second" }.to_owned() } else { format!("node {id}") }}</span> };
+    let name = move |(lane, id)| {
+        view! {
+            <span>
+                {if has_archive { if lane == 0 { "first" } else { "second" }.to_owned() } else { format!("node {id}") }}
+            </span>
+        }
+    };
     view! {
         <div class="endurance-chart">
             <div class="endurance-axis" aria-hidden="true" translate="no">
                 {move || board.read().figures.nodes.iter().copied().enumerate().map(name).collect_view()}
-                <div><small>{move || duration(Some(chart.read().top_ms))}</small>"wait"<small>"0"</small></div>
+                <div>
+                    <small>{move || duration(Some(chart.read().top_ms))}</small>
+                    "wait"
+                    <small>"0"</small>
+                </div>
             </div>
-            <div class="endurance-plot" data-testid="endurance-plot" node_ref=plot role="slider" tabindex="0" aria-label="Deaths" aria-valuemin="0"
-                aria-valuemax=move || last().map_or(0, |last| last + 1) aria-valuenow=move || current().map_or(0, |position| position + 1) aria-valuetext=death
+            <div
+                class="endurance-plot"
+                data-testid="endurance-plot"
+                node_ref=plot
+                role="slider"
+                tabindex="0"
+                aria-label="Deaths"
+                aria-valuemin="0"
+                aria-valuemax=move || last().map_or(0, |last| last + 1)
+                aria-valuenow=move || current().map_or(0, |position| position + 1)
+                aria-valuetext=death
                 style=("--column", move || rem(size.get().0 / chart.read().columns as f64))
                 style=("--done", move || chart.with(|chart| format!("{}%", 100 * chart.shown.len() / chart.columns)))
-                on:pointermove=point on:pointerdown=point on:keydown=press on:focus=move |_| chosen.set(current()) on:blur=move |_| _ = chosen.try_set(None)
-                on:pointerleave=move |event| if event.pointer_type() == "mouse" { chosen.set(None) }>
+                on:pointermove=point
+                on:pointerdown=point
+                on:keydown=press
+                on:focus=move |_| chosen.set(current())
+                on:blur=move |_| _ = chosen.try_set(None)
+                on:pointerleave=move |event| {
+                    if event.pointer_type() == "mouse" {
+                        chosen.set(None)
+                    }
+                }
+            >
                 {move || marks(&chart.get(), &board.read().figures, chosen.get())}
             </div>
         </div>
         <div class="endurance-foot">
             <p data-testid="endurance-note">{note}</p>
             <ul>
-                <li><i class="killed"></i>"killed"</li>
-                <li hidden=!has_archive><i class="killed wiped"></i>"wiped and restored"</li>
-                <li><i class="outside"></i>"closed tab or other cause"</li>
-                <li><i class="snapshotted"></i>{move || count(board.read().figures.snapshots.len() as u64, "snapshot", "snapshots")}</li>
+                <li>
+                    <i class="killed"></i>
+                    "killed"
+                </li>
+                <li hidden=!has_archive>
+                    <i class="killed wiped"></i>
+                    "wiped and restored"
+                </li>
+                <li>
+                    <i class="outside"></i>
+                    "closed tab or other cause"
+                </li>
+                <li>
+                    <i class="snapshotted"></i>
+                    {move || count(board.read().figures.snapshots.len() as u64, "snapshot", "snapshots")}
+                </li>
             </ul>
         </div>
     }
@@ -214,7 +312,13 @@ fn Plot(board: Memo<Board>, has_archive: bool) -> impl IntoView {
 fn marks(chart: &Chart, figures: &Figures, chosen: Option<usize>) -> impl IntoView + use<> {
     let mark = |class: &'static str, column: f64, height: Option<u64>| {
         let left = 100.0 * (column - chart.shown.start as f64) / chart.columns as f64;
-        view! { <i class=class style:left=format!("{left:.2}%") style:height=height.map(|percent| format!("{percent}%")).unwrap_or_default()></i> }
+        view! {
+            <i
+                class=class
+                style:left=format!("{left:.2}%")
+                style:height=height.map(|percent| format!("{percent}%")).unwrap_or_default()
+            ></i>
+        }
     };
     let deaths = || {
         chart
@@ -239,7 +343,10 @@ fn marks(chart: &Chart, figures: &Figures, chosen: Option<usize>) -> impl IntoVi
         view! {
             <div class="endurance-lane" data-testid=format!("endurance-lane-{}", lane + 1)>
                 {snapshots.map(|snapshot| mark("snapshotted", snapshot.after_deaths as f64, None)).collect_view()}
-                {deaths().filter(|(_, death)| death.lanes.contains(&lane)).map(|(column, death)| mark(class(death), column, None)).collect_view()}
+                {deaths()
+                    .filter(|(_, death)| death.lanes.contains(&lane))
+                    .map(|(column, death)| mark(class(death), column, None))
+                    .collect_view()}
             </div>
         }
     };

@@ -49,20 +49,62 @@ fn FailoverResult(shown: Shown, failover: Failover, measuring: Measuring) -> imp
             .filter(|_| starts_measurement)
     };
     view! {
-        <div class="last-result" class:succession=failover.is_succession() data-testid="failover" data-claims=format!("{failover:?}")>
+        <div
+            class="last-result"
+            class:succession=failover.is_succession()
+            data-testid="failover"
+            data-claims=format!("{failover:?}")
+        >
             <h2>{failover.cause().unwrap_or("An election".to_owned())}</h2>
-            <p class="headline"><b>{time}</b>" "{words}</p>
+            <p class="headline">
+                <b>{time}</b>
+                " "
+                {words}
+            </p>
             <p class="hint">{failover.explanation()}</p>
             <p class="buttons">
-                <button type="button" data-testid="failover-replay" on:click=open aria-disabled=move || is_gone.get().then_some("true")>
+                <button
+                    type="button"
+                    data-testid="failover-replay"
+                    on:click=open
+                    aria-disabled=move || is_gone.get().then_some("true")
+                >
                     {move || if is_gone.get() { "No longer recorded" } else { "Replay it" }}
                 </button>
-                {shown.capabilities.disks.then(|| view! {
-                    <button type="button" data-testid="failover-measure" on:click=move |_| measuring.repeat(fault)>"Measure it"</button>
-                })}
+                {shown
+                    .capabilities
+                    .disks
+                    .then(|| {
+                        view! {
+                            <button
+                                type="button"
+                                data-testid="failover-measure"
+                                on:click=move |_| measuring.repeat(fault)
+                            >
+                                "Measure it"
+                            </button>
+                        }
+                    })}
             </p>
-            {move || repair_notice().map(|notice| view! { <p class="hint repairs" data-testid="failover-repairs">{notice}</p> })}
-            <button class="quiet close" type="button" aria-label="Close this result" data-testid="failover-close" on:click=move |_| navigation.close_result()>"×"</button>
+            {move || {
+                repair_notice()
+                    .map(|notice| {
+                        view! {
+                            <p class="hint repairs" data-testid="failover-repairs">
+                                {notice}
+                            </p>
+                        }
+                    })
+            }}
+            <button
+                class="quiet close"
+                type="button"
+                aria-label="Close this result"
+                data-testid="failover-close"
+                on:click=move |_| navigation.close_result()
+            >
+                "×"
+            </button>
         </div>
     }
 }
@@ -75,8 +117,20 @@ fn SnapshotResult(event: Arc<Event>) -> impl IntoView {
         <div class="last-result" data-testid="installed" data-claims=format!("node={node}")>
             <h2>{event.text.clone()}</h2>
             <p class="hint">"It needed older entries than the leader's log has."</p>
-            <p class="buttons"><button type="button" on:click=move |_| navigation.look_inside(node)>{format!("Look inside node {node}")}</button></p>
-            <button class="quiet close" type="button" aria-label="Close this result" data-testid="installed-close" on:click=move |_| navigation.close_result()>"×"</button>
+            <p class="buttons">
+                <button type="button" on:click=move |_| navigation.look_inside(node)>
+                    {format!("Look inside node {node}")}
+                </button>
+            </p>
+            <button
+                class="quiet close"
+                type="button"
+                aria-label="Close this result"
+                data-testid="installed-close"
+                on:click=move |_| navigation.close_result()
+            >
+                "×"
+            </button>
         </div>
     }
 }

@@ -127,15 +127,34 @@ fn LogsForm(live: Live, controls: Controls) -> impl IntoView {
             <span>"A line for each voter, with the term of each entry. An empty log is a dash."</span>
             <textarea class="data" rows="5" data-testid="logs-text" spellcheck="false" bind:value=text></textarea>
         </label>
-        {origin.map(|words| view! { <p class="hint" data-testid="logs-origin" hidden=move || draft.is_changed()>{words}</p> })}
+        {origin
+            .map(|words| {
+                view! {
+                    <p class="hint" data-testid="logs-origin" hidden=move || draft.is_changed()>
+                        {words}
+                    </p>
+                }
+            })}
         {move || table.get().ok().map(understood)}
-        <p role="status" data-testid="logs-verdict" class:bad=move || logs.read().is_err()>{verdict}</p>
-        <details hidden=move || logs.read().is_err() data-testid="logs-outlook" data-claims=move || format!("{:?}", lines.get())>
+        <p role="status" data-testid="logs-verdict" class:bad=move || logs.read().is_err()>
+            {verdict}
+        </p>
+        <details
+            hidden=move || logs.read().is_err()
+            data-testid="logs-outlook"
+            data-claims=move || format!("{:?}", lines.get())
+        >
             <summary>"Who can win, and what may be applied?"</summary>
             {move || lines.get().into_iter().map(|line| view! { <p>{line.sentence()}</p> }).collect_view()}
         </details>
         <div class="acts">
-            <button class="primary" type="button" data-testid="logs-begin" aria-disabled=move || logs.read().is_err().then_some("true") on:click=begin>
+            <button
+                class="primary"
+                type="button"
+                data-testid="logs-begin"
+                aria-disabled=move || logs.read().is_err().then_some("true")
+                on:click=begin
+            >
                 "Simulate"
             </button>
             {discard_button(vec![draft])}
@@ -199,15 +218,31 @@ fn understood(table: Table) -> impl IntoView {
     let rows = (1..).zip(table.names).zip(logs).map(|((id, name), log)| {
         let label = format!("Node {id}");
         let name = (name != label).then_some(name);
-        view! { <tr><th scope="row">{label}" "<i>{name}</i></th>{log.into_iter().enumerate().map(cell).collect_view()}</tr> }
+        view! {
+            <tr>
+                <th scope="row">{label}" "<i>{name}</i></th>
+                {log.into_iter().enumerate().map(cell).collect_view()}
+            </tr>
+        }
     });
     let shift = (padding > table.omitted).then_some(" So each index is 1 higher.");
     view! {
         <div class="understood" tabindex="0" data-testid="logs-read" data-claims=claims>
-            <table><tr><th>"Index"</th>{indices.collect_view()}</tr>{rows.collect_view()}</table>
+            <table>
+                <tr>
+                    <th>"Index"</th>
+                    {indices.collect_view()}
+                </tr>
+                {rows.collect_view()}
+            </table>
         </div>
-        <p class="hint" hidden=advice.is_empty()>{advice}</p>
-        <p class="hint" hidden=padding == 0>"Uncoloured entries were added: logs here begin with term 1 at index 1."{shift}</p>
+        <p class="hint" hidden=advice.is_empty()>
+            {advice}
+        </p>
+        <p class="hint" hidden=padding == 0>
+            "Uncoloured entries were added: logs here begin with term 1 at index 1."
+            {shift}
+        </p>
     }
 }
 
@@ -218,7 +253,12 @@ fn discard_button(drafts: Vec<Draft>) -> impl IntoView {
         focus_first(".menu textarea");
     };
     view! {
-        <button type="button" data-testid="discard" hidden=move || !drafts.get_value().into_iter().any(Draft::is_changed) on:click=discard>
+        <button
+            type="button"
+            data-testid="discard"
+            hidden=move || !drafts.get_value().into_iter().any(Draft::is_changed)
+            on:click=discard
+        >
             "Discard draft"
         </button>
     }
@@ -264,10 +304,15 @@ fn QuestionForm(client: Client, controls: Controls) -> impl IntoView {
             <span>"Answer (readable in the link)"</span>
             <textarea rows="3" data-testid="answer-text" bind:value=answer></textarea>
         </label>
-        <p class="hint">{about_link(client)}{client.capabilities().disks.then_some(" To ask about this moment, press Stop time first.")}</p>
+        <p class="hint">
+            {about_link(client)}
+            {client.capabilities().disks.then_some(" To ask about this moment, press Stop time first.")}
+        </p>
         <div class="acts">
             <ActionMessage action hook="question-told" />
-            <button class="primary" type="button" data-testid="question-copy" on:click=share>"Copy the link"</button>
+            <button class="primary" type="button" data-testid="question-copy" on:click=share>
+                "Copy the link"
+            </button>
             {discard_button(drafts.into())}
         </div>
     }

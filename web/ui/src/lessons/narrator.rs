@@ -40,20 +40,46 @@ pub fn Narrator(shown: Shown) -> impl IntoView {
         <div class="narrator" hidden=move || !is_on.get()>
             <div class="head">
                 <h2>"What happened"</h2>
-                <button class="quiet" type="button" data-testid="replay-skip" on:click=move |_| replay.send(ReplayInput::End)>"Skip replay"</button>
+                <button
+                    class="quiet"
+                    type="button"
+                    data-testid="replay-skip"
+                    on:click=move |_| replay.send(ReplayInput::End)
+                >
+                    "Skip replay"
+                </button>
                 <span class="label">{move || format!("{} of {}", number(), count())}</span>
             </div>
             <div class="page">
-                <p class="scene" role="status" data-testid="replay" data-claims=claims>{move || scene.get().map(|it| terms.mark(&it, &TERMS))}</p>
+                <p class="scene" role="status" data-testid="replay" data-claims=claims>
+                    {move || scene.get().map(|it| terms.mark(&it, &TERMS))}
+                </p>
                 {terms.definition()}
             </div>
             <div class="acts">
-                <button type="button" data-testid="replay-back" aria-disabled=move || (number() == 1).then_some("true")
-                    on:click=move |_| replay.send(ReplayInput::Step(-1))>"Back"</button>
-                <button class="primary" class:main=is_on type="button" data-testid="replay-next" on:click=move |_| replay.send(ReplayInput::Step(1))>
+                <button
+                    type="button"
+                    data-testid="replay-back"
+                    aria-disabled=move || (number() == 1).then_some("true")
+                    on:click=move |_| replay.send(ReplayInput::Step(-1))
+                >
+                    "Back"
+                </button>
+                <button
+                    class="primary"
+                    class:main=is_on
+                    type="button"
+                    data-testid="replay-next"
+                    on:click=move |_| replay.send(ReplayInput::Step(1))
+                >
                     {move || if number() < count() { "Next" } else { "Done" }}
                 </button>
-                <button type="button" data-testid="replay-run" data-runs=move || replay.is_playing() on:click=move |_| replay.send(ReplayInput::PlayOrPause)>
+                <button
+                    type="button"
+                    data-testid="replay-run"
+                    data-runs=move || replay.is_playing()
+                    on:click=move |_| replay.send(ReplayInput::PlayOrPause)
+                >
                     {move || if replay.is_playing() { "Pause" } else { "Play" }}
                 </button>
             </div>

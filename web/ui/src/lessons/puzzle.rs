@@ -272,7 +272,11 @@ pub fn PuzzlePanel(
             let tick = if best(name).is_some() { "✓ " } else { "" };
             let colon = if name.rule.is_empty() { "" } else { ": " };
             let label = format!("{tick}{}. {}{colon}{}", n + 1, name.title, name.rule);
-            view! { <option value=name.id prop:selected=n == place.get()>{label}</option> }
+            view! {
+                <option value=name.id prop:selected=n == place.get()>
+                    {label}
+                </option>
+            }
         };
         NAMES.into_iter().enumerate().map(option).collect_view()
     };
@@ -313,7 +317,12 @@ pub fn PuzzlePanel(
             rule if game.is_rule_restored => ("rule restored", "The rule is back: ", rule),
             rule => ("rule lacking", "Missing rule: ", rule),
         };
-        view! { <p class=class><b>{label}</b>{text.to_owned()}</p> }
+        view! {
+            <p class=class>
+                <b>{label}</b>
+                {text.to_owned()}
+            </p>
+        }
     };
     let hint = move || {
         game.with(|game| {
@@ -326,31 +335,63 @@ pub fn PuzzlePanel(
     let earlier_win = move || {
         solved.track();
         let won = own_solution(NAMES[place.get()]).filter(|_| game.read().moves.is_empty())?;
-        Some(
-            view! { <p><button type="button" data-testid="puzzle-own" on:click=move |_| session.copy_solution(won.clone())>"Copy your solution"</button></p> },
-        )
+        Some(view! {
+            <p>
+                <button type="button" data-testid="puzzle-own" on:click=move |_| session.copy_solution(won.clone())>
+                    "Copy your solution"
+                </button>
+            </p>
+        })
     };
     view! {
-        <section class="puzzle-panel" aria-label="Puzzle" data-testid="puzzle"
-            data-claims=move || game.with(|game| format!("moves={} won={} over={}", game.moves.len(), game.win.is_some(), is_over()))>
-            <select aria-label="Puzzle" data-testid="puzzle-choice" on:change=move |event| session.begin(&event_target_value(&event))>
+        <section
+            class="puzzle-panel"
+            aria-label="Puzzle"
+            data-testid="puzzle"
+            data-claims=move || {
+                game.with(|game| format!("moves={} won={} over={}", game.moves.len(), game.win.is_some(), is_over()))
+            }
+        >
+            <select
+                aria-label="Puzzle"
+                data-testid="puzzle-choice"
+                on:change=move |event| session.begin(&event_target_value(&event))
+            >
                 {options}
             </select>
             <div class="task">
-                {rule}
-                <h2 class:bad=has_harm class:good=is_well aria-live="polite" data-testid="puzzle-goal">{headline}</h2>
+                {rule} <h2 class:bad=has_harm class:good=is_well aria-live="polite" data-testid="puzzle-goal">
+                    {headline}
+                </h2>
             </div>
             <Buttons session hints />
             <div class="commentary" tabindex="0">
-                <p class="told bad" role="alert" data-testid="puzzle-error">{move || game.get().error}</p>
+                <p class="told bad" role="alert" data-testid="puzzle-error">
+                    {move || game.get().error}
+                </p>
                 <ActionMessage action=session.action hook="puzzle-told" />
-                <p class="advice" role="status">{hint}</p>
-                <p role="status" data-testid="puzzle-last">{last}</p>
+                <p class="advice" role="status">
+                    {hint}
+                </p>
+                <p role="status" data-testid="puzzle-last">
+                    {last}
+                </p>
                 <p class="advice">{move || is_well().then(|| game.get().lesson)}</p>
-                <p class="hint" data-testid="puzzle-count" hidden=move || game.read().is_rule_restored>{move || game.read().score()}</p>
+                <p class="hint" data-testid="puzzle-count" hidden=move || game.read().is_rule_restored>
+                    {move || game.read().score()}
+                </p>
                 {earlier_win}
-                <p class="hint" hidden=is_over>"RequestVote asks for a vote, and AppendEntries carries entries. “3 (t2)” is the entry at index 3, of term 2. A no-op is a new leader's first, empty entry."</p>
-                <p class="hint">{move || session.course.get().map(|place| format!("{} · {} of {}", place.topic, place.number, place.count))}</p>
+                <p class="hint" hidden=is_over>
+                    "RequestVote asks for a vote, and AppendEntries carries entries. “3 (t2)” is the entry at index 3, of term 2. A no-op is a new leader's first, empty entry."
+                </p>
+                <p class="hint">
+                    {move || {
+                        session
+                            .course
+                            .get()
+                            .map(|place| format!("{} · {} of {}", place.topic, place.number, place.count))
+                    }}
+                </p>
             </div>
         </section>
     }
@@ -388,14 +429,41 @@ fn Buttons(session: Session, hints: RwSignal<usize>) -> impl IntoView {
     let is_playing = move || game.with(|game| game.win.is_none() && !game.is_rule_restored);
     view! {
         <div class="buttons">
-            <button type="button" data-testid="puzzle-undo" on:click=move |_| session.undo()>"Undo"</button>
-            <button type="button" data-testid="puzzle-reset" on:click=move |_| session.start_over()>"Start over"</button>
-            <button type="button" data-testid="puzzle-hint" hidden=move || !is_playing()
-                on:click=move |_| hints.update(|count| *count = *count % game.read_untracked().hints.len() + 1)>"Hint"</button>
-            <button type="button" data-testid="puzzle-watch" hidden=move || !is_playing() on:click=move |_| session.show_solution()>"Solution"</button>
-            <button class="copy-solution" type="button" data-testid="puzzle-share" hidden=is_playing on:click=share>"Copy solution"</button>
-            <button class="go-on" class:primary=move || !is_idle() type="button" data-testid=move || words().0
-                aria-disabled=move || (is_idle() && session.course.read().is_none()).to_string() on:click=go_on>{move || words().1}</button>
+            <button type="button" data-testid="puzzle-undo" on:click=move |_| session.undo()>
+                "Undo"
+            </button>
+            <button type="button" data-testid="puzzle-reset" on:click=move |_| session.start_over()>
+                "Start over"
+            </button>
+            <button
+                type="button"
+                data-testid="puzzle-hint"
+                hidden=move || !is_playing()
+                on:click=move |_| hints.update(|count| *count = *count % game.read_untracked().hints.len() + 1)
+            >
+                "Hint"
+            </button>
+            <button
+                type="button"
+                data-testid="puzzle-watch"
+                hidden=move || !is_playing()
+                on:click=move |_| session.show_solution()
+            >
+                "Solution"
+            </button>
+            <button class="copy-solution" type="button" data-testid="puzzle-share" hidden=is_playing on:click=share>
+                "Copy solution"
+            </button>
+            <button
+                class="go-on"
+                class:primary=move || !is_idle()
+                type="button"
+                data-testid=move || words().0
+                aria-disabled=move || (is_idle() && session.course.read().is_none()).to_string()
+                on:click=go_on
+            >
+                {move || words().1}
+            </button>
         </div>
     }
 }
@@ -407,7 +475,11 @@ pub fn PuzzleBar() -> impl IntoView {
         <header class="bar puzzle-bar">
             <h1>"tabraft "<span class="place">"puzzles"</span></h1>
             <p>"You are the network and the clocks. Nothing happens until you press."</p>
-            <nav aria-label="Page"><a href=learn_link() data-testid="puzzle-leave">"Learn"</a></nav>
+            <nav aria-label="Page">
+                <a href=learn_link() data-testid="puzzle-leave">
+                    "Learn"
+                </a>
+            </nav>
         </header>
     }
 }

@@ -67,5 +67,9 @@ pub fn CopyLink(
             Ok(said)
         });
     };
-    view! { <button type="button" data-testid=hook title=about_link(client) on:click=share>"Copy a link to this"</button> }
+    view! {
+        <button type="button" data-testid=hook title=about_link(client) on:click=share>
+            "Copy a link to this"
+        </button>
+    }
 }

@@ -15,8 +15,17 @@ use view_model::navigation::panel::Panel;
 pub fn PanelButton(panel: Panel, #[prop(optional)] children: Option<Children>) -> impl IntoView {
     let navigation = Navigation::get();
     view! {
-        <button class="quiet" type="button" data-testid=Control::PanelButton(panel).test_id() aria-controls=panel.id() aria-expanded=move || (navigation.panel() == Some(panel)).to_string()
-            on:click=move |_| navigation.toggle_panel(panel)>{panel.title()}{children.map(|children| children())}</button>
+        <button
+            class="quiet"
+            type="button"
+            data-testid=Control::PanelButton(panel).test_id()
+            aria-controls=panel.id()
+            aria-expanded=move || (navigation.panel() == Some(panel)).to_string()
+            on:click=move |_| navigation.toggle_panel(panel)
+        >
+            {panel.title()}
+            {children.map(|children| children())}
+        </button>
     }
 }
 
@@ -60,19 +69,55 @@ pub fn PanelFrame(
     });
     let has_tabs = tabs.is_some();
     view! {
-        <section class="panel" class:below=panel.is_below_map() id=id aria-label=title hidden=move || !is_open.get() on:keydown=on_escape(move || navigation.close_panel(panel))>
+        <section
+            class="panel"
+            class:below=panel.is_below_map()
+            id=id
+            aria-label=title
+            hidden=move || !is_open.get()
+            on:keydown=on_escape(move || navigation.close_panel(panel))
+        >
             <div class="head">
                 <h2 class:unseen=has_tabs>{title}</h2>
-                {panel.chapter().map(|address| view! {
-                    <a class="chapter" href=address target="_blank" rel="noopener" title="Manual" aria-label=format!("Manual: {title}")>"?"</a>
-                })}
-                <button class="quiet close" type="button" aria-label="Close" data-testid=format!("close-{id}") node_ref=close on:click=move |_| navigation.close_panel(panel)>"×"</button>
+                {panel
+                    .chapter()
+                    .map(|address| {
+                        view! {
+                            <a
+                                class="chapter"
+                                href=address
+                                target="_blank"
+                                rel="noopener"
+                                title="Manual"
+                                aria-label=format!("Manual: {title}")
+                            >
+                                "?"
+                            </a>
+                        }
+                    })}
+                <button
+                    class="quiet close"
+                    type="button"
+                    aria-label="Close"
+                    data-testid=format!("close-{id}")
+                    node_ref=close
+                    on:click=move |_| navigation.close_panel(panel)
+                >
+                    "×"
+                </button>
                 {tabs}
             </div>
             <div class="content" tabindex=(panel == Panel::Glossary).then_some("0")>
-                {move || (panel.is_live() && viewing.get()).then(|| view! {
-                    <p class="live-only" data-testid=format!("{id}-live")>"This is about the live cluster, not the saved run."</p>
-                })}
+                {move || {
+                    (panel.is_live() && viewing.get())
+                        .then(|| {
+                            view! {
+                                <p class="live-only" data-testid=format!("{id}-live")>
+                                    "This is about the live cluster, not the saved run."
+                                </p>
+                            }
+                        })
+                }}
                 {children()}
             </div>
         </section>

@@ -23,7 +23,9 @@ pub fn Inspect(
     let (shown, front) = (player.shown, RwSignal::new("Nodes"));
     let links = || {
         view! {
-            <p class="live-only" hidden=move || !shown.viewing.get()>"These are the links of the live cluster, not of the saved run."</p>
+            <p class="live-only" hidden=move || !shown.viewing.get()>
+                "These are the links of the live cluster, not of the saved run."
+            </p>
             <LinkList controls viewing=shown.viewing />
         }
     };
@@ -35,21 +37,41 @@ pub fn Inspect(
             .then(|| ("Links", links().into_any())),
         Some((
             "Keys",
-            view! { <Keys shown controls source=keys /><OtherAddress shown /> }.into_any(),
+            view! {
+                <Keys shown controls source=keys />
+                <OtherAddress shown />
+            }
+            .into_any(),
         )),
         Some(("Events", view! { <Events player client /> }.into_any())),
     ];
     let tab = |(label, table): (&'static str, AnyView)| {
         let id = format!("inspect-{}", label.to_lowercase());
         let button = view! {
-            <button class="quiet" type="button" aria-controls=id.clone() data-testid=format!("open-{id}")
-                aria-expanded=move || (front.get() == label).to_string() on:click=move |_| front.set(label)>{label}</button>
+            <button
+                class="quiet"
+                type="button"
+                aria-controls=id.clone()
+                data-testid=format!("open-{id}")
+                aria-expanded=move || (front.get() == label).to_string()
+                on:click=move |_| front.set(label)
+            >
+                {label}
+            </button>
         };
         (
             button,
-            view! { <div id=id hidden=move || front.get() != label>{table}</div> },
+            view! {
+                <div id=id hidden=move || front.get() != label>
+                    {table}
+                </div>
+            },
         )
     };
     let (tabs, tables): (Vec<_>, Vec<_>) = all.into_iter().flatten().map(tab).unzip();
-    view! { <PanelFrame panel=Panel::Inspect viewing=shown.viewing tabs=tabs.into_any()>{tables}</PanelFrame> }
+    view! {
+        <PanelFrame panel=Panel::Inspect viewing=shown.viewing tabs=tabs.into_any()>
+            {tables}
+        </PanelFrame>
+    }
 }

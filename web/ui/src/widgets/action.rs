@@ -357,19 +357,43 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
     };
     view! {
         <p class=class role="status" data-claims=claims data-testid=(!hook.is_empty()).then_some(hook)>
-            {move || action.is_from_elsewhere().then(|| view! { <span data-claims="Live">"In the live cluster: "</span> })}
+            {move || {
+                action.is_from_elsewhere().then(|| view! { <span data-claims="Live">"In the live cluster: "</span> })
+            }}
             {move || match outcome.get() {
                 Outcome::Nothing => ().into_any(),
                 Outcome::Waiting(advice) => linked(format!("Waiting… {advice}").trim_end()),
                 Outcome::Done(Said { sentence, link, next, .. }) => {
-                    // Opens a new tab, because leaving this one would end the nodes that it hosts.
-                    let link = link.map(|(words, to)| {
-                        view! { " " <a href=to target="_blank" rel="noopener">{words}</a> }
-                    });
-                    let next = next.map(|FollowUp { label, run }| {
-                        view! { " " <button class="link" type="button" data-testid="told-next" on:click=move |_| run(action)>{label}</button> }
-                    });
-                    view! { {visible_text::sentence(&sentence)} {link} {next} }.into_any()
+                    let link = link
+                        .map(|(words, to)| {
+                            // Opens a new tab, because leaving this one would end the nodes that it hosts.
+                            view! {
+                                " "
+                                <a href=to target="_blank" rel="noopener">
+                                    {words}
+                                </a>
+                            }
+                        });
+                    let next = next
+                        .map(|FollowUp { label, run }| {
+                            view! {
+                                " "
+                                <button
+                                    class="link"
+                                    type="button"
+                                    data-testid="told-next"
+                                    on:click=move |_| run(action)
+                                >
+                                    {label}
+                                </button>
+                            }
+                        });
+                    view! {
+                        {visible_text::sentence(&sentence)}
+                        {link}
+                        {next}
+                    }
+                        .into_any()
                 }
                 Outcome::Failed(error) => {
                     // All other errors describe the cluster as it was then.
@@ -381,7 +405,12 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
                     let has_changed = Memo::new(move |had| had == Some(&true) || now() != then);
                     let past = error.past.unwrap_or_else(|| format!("Earlier: {}", error.message));
                     let message = move || linked(if has_changed.get() || is_past() { &past } else { &error.message });
-                    view! { {message} " " <code translate="no">{error.code.name()}</code> }.into_any()
+                    view! {
+                        {message}
+                        " "
+                        <code translate="no">{error.code.name()}</code>
+                    }
+                        .into_any()
                 }
             }}
         </p>

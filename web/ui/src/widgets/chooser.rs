@@ -43,12 +43,18 @@ fn list(
         }
     };
     let options = names.into_iter().enumerate().map(|(at, (value, name))| {
-        view! { <option value=value selected=first == Some(at)>{name}</option> }
+        view! {
+            <option value=value selected=first == Some(at)>
+                {name}
+            </option>
+        }
     });
     view! {
         <label>
             <span>{label}</span>
-            <select data-testid=hook on:change=turn>{options.collect_view()}</select>
+            <select data-testid=hook on:change=turn>
+                {options.collect_view()}
+            </select>
         </label>
     }
     .into_any()

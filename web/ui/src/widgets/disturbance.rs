@@ -10,6 +10,8 @@ use view_model::speed::warning;
 pub fn DisturbanceWarning(figures: Figures) -> impl IntoView {
     let claims = format!("{:?}", figures.disturbed_by);
     warning(&figures).map(|sentence| view! {
-        <p class="hint disturbed" role="status" data-testid="speed-disturbed" data-claims=claims>{sentence}</p>
+        <p class="hint disturbed" role="status" data-testid="speed-disturbed" data-claims=claims>
+            {sentence}
+        </p>
     })
 }

@@ -16,7 +16,13 @@ pub fn linked(sentence: &str) -> AnyView {
         match address.starts_with(&origin) {
             true => {
                 let to = address.clone();
-                view! { <a href=to target="_blank" rel="noopener">{address}</a> {rest} }.into_any()
+                view! {
+                    <a href=to target="_blank" rel="noopener">
+                        {address}
+                    </a>
+                    {rest}
+                }
+                .into_any()
             }
             false => word.to_owned().into_any(),
         }

@@ -10,8 +10,7 @@ pub fn Working(work: RwSignal<Option<Work>>) -> impl IntoView {
         Memo::new(move |_| work.with(|w| w.as_ref().map(|w| w.what.clone()).unwrap_or_default()));
     let done = Memo::new(move |_| work.with(|w| w.as_ref().and_then(share)));
     view! {
-        <div class="working" data-testid="working"
-            hidden=move || work.with(Option::is_none)>
+        <div class="working" data-testid="working" hidden=move || work.with(Option::is_none)>
             <label>
                 <span role="status">{what} "…"</span>
                 // Without a value, the bar shows that the remaining time is unknown.

@@ -8,7 +8,12 @@ use leptos::prelude::*;
 pub fn Styled(file: &'static str, children: ChildrenFn) -> impl IntoView {
     let is_loaded = RwSignal::new(false);
     view! {
-        <link rel="stylesheet" href=files::address(file) on:load=move |_| is_loaded.set(true) on:error=move |_| is_loaded.set(true) />
+        <link
+            rel="stylesheet"
+            href=files::address(file)
+            on:load=move |_| is_loaded.set(true)
+            on:error=move |_| is_loaded.set(true)
+        />
         {move || is_loaded.get().then(|| children())}
     }
 }

@@ -20,7 +20,12 @@ pub fn data(text: &str) -> AnyView {
 fn signed(part: Part) -> AnyView {
     match part.sign {
         None => part.text.into_any(),
-        sign => view! { <span class="sign" data-sign=sign>{part.text}</span> }.into_any(),
+        sign => view! {
+            <span class="sign" data-sign=sign>
+                {part.text}
+            </span>
+        }
+        .into_any(),
     }
 }
 
@@ -37,11 +42,19 @@ pub fn sentence(text: &str) -> AnyView {
             quoted => data(quoted),
         };
         let words = isolated(words) + "“";
-        views.push(view! { {words}<span translate="no">{quoted}</span>"”" });
+        views.push(view! {
+            {words}
+            <span translate="no">{quoted}</span>
+            "”"
+        });
         rest = after;
     }
     match views.is_empty() {
         true => isolated(text).into_any(),
-        false => view! { {views} {isolated(rest)} }.into_any(),
+        false => view! {
+            {views}
+            {isolated(rest)}
+        }
+        .into_any(),
     }
 }

@@ -19,11 +19,20 @@ pub fn Entries(shown: Shown, shortcuts: Shortcuts, controls: Controls) -> impl I
     let is_open = move || navigation.is_open(Menu::Help);
     let opener = move |control: Control, label: &'static str, controls: &'static str| {
         view! {
-            <button class="quiet opens-form" type="button" id=control.test_id() data-testid=control.test_id() aria-controls=controls aria-expanded=move || is_open().to_string()
+            <button
+                class="quiet opens-form"
+                type="button"
+                id=control.test_id()
+                data-testid=control.test_id()
+                aria-controls=controls
+                aria-expanded=move || is_open().to_string()
                 on:click=move |event| {
                     event.stop_propagation();
                     navigation.toggle_menu(Menu::Help);
-                }>{label}</button>
+                }
+            >
+                {label}
+            </button>
         }
     };
     let behaviour = Memo::new(move |_| controls.editable.read().behaviour());
@@ -43,12 +52,25 @@ pub fn Entries(shown: Shown, shortcuts: Shortcuts, controls: Controls) -> impl I
         {opener(Control::BarMenu, "Menu", "bar-entries")}
         <div id="bar-entries" class:menu=is_open on:click=move |_| navigation.close_menu()>
             <PanelButton panel=Panel::Measure />
-            {shown.capabilities.control.then(|| view! {
-                <PanelButton panel=Panel::Settings><small class="pill" hidden=move || !is_unusual() data-claims=remark>{remark}</small></PanelButton>
-            })}
+            {shown
+                .capabilities
+                .control
+                .then(|| {
+                    view! {
+                        <PanelButton panel=Panel::Settings>
+                            <small class="pill" hidden=move || !is_unusual() data-claims=remark>
+                                {remark}
+                            </small>
+                        </PanelButton>
+                    }
+                })}
             <PanelButton panel=Panel::Inspect />
             {opener(Control::HelpMenu, "Help", "help-entries")}
-            <div id="help-entries"><HelpEntries><ShortcutsButton shortcuts /></HelpEntries></div>
+            <div id="help-entries">
+                <HelpEntries>
+                    <ShortcutsButton shortcuts />
+                </HelpEntries>
+            </div>
         </div>
     }
 }

@@ -83,26 +83,45 @@ pub fn Bar(
     view! {
         <header class="bar">
             <h1>
-                "tabraft "
-                <span class="place" hidden=move || !has_others.get() && shown.capabilities.disks>
-                    <span class="tab" data-testid="tab-name">{tab}</span>
+                "tabraft " <span class="place" hidden=move || !has_others.get() && shown.capabilities.disks>
+                    <span class="tab" data-testid="tab-name">
+                        {tab}
+                    </span>
                 </span>
             </h1>
             {clusters}
             <div class="state">
                 <StatusBadge badge is_measuring=move || is_measuring.get() && !shown.is_past() />
-                <p class="sentence" data-testid="sentence" data-claims=move || json(&summary.read().claims) tabindex="-1" node_ref=words>
+                <p
+                    class="sentence"
+                    data-testid="sentence"
+                    data-claims=move || json(&summary.read().claims)
+                    tabindex="-1"
+                    node_ref=words
+                >
                     // Sighted users see the badge; for screen readers its word begins the sentence.
                     <span class="unseen">{move || format!("{}. ", badge.get().word())}</span>
-                    <AsOf shown /> " "
-                    {move || what_runs.get().map(|sentence| view! { <b data-testid="activity">{sentence}</b>" " })}
+                    <AsOf shown />
+                    " "
+                    {move || {
+                        what_runs
+                            .get()
+                            .map(|sentence| {
+                                view! {
+                                    <b data-testid="activity">{sentence}</b>
+                                    " "
+                                }
+                            })
+                    }}
                     {text}
                 </p>
                 <Remedy controls help action words />
                 <ActionMessage action />
             </div>
             <nav aria-label="Page">{children()}</nav>
-            <Show when=move || !is_measuring.get()><Announcement shown summary /></Show>
+            <Show when=move || !is_measuring.get()>
+                <Announcement shown summary />
+            </Show>
         </header>
     }
 }
@@ -110,7 +129,11 @@ pub fn Bar(
 #[component]
 pub fn StatusBadge(badge: Memo<Badge>, #[prop(into)] is_measuring: Signal<bool>) -> impl IntoView {
     view! {
-        <span class=move || format!("pill badge {}", class(badge.get())) data-testid="badge" data-claims=move || format!("{:?}", badge.get())>
+        <span
+            class=move || format!("pill badge {}", class(badge.get()))
+            data-testid="badge"
+            data-claims=move || format!("{:?}", badge.get())
+        >
             <svg viewBox="-8 -8 16 16" aria-hidden="true">
                 <path d=move || mark(badge.get())></path>
             </svg>
@@ -148,7 +171,14 @@ pub fn Remedy(
     let claims = move || help.get().map(|help| format!("{help:?}"));
     let label = move || help.get().map(Help::label).unwrap_or_default();
     view! {
-        <button class="primary" type="button" data-testid="help" data-claims=claims node_ref=button on:click=once_per_click(act)>
+        <button
+            class="primary"
+            type="button"
+            data-testid="help"
+            data-claims=claims
+            node_ref=button
+            on:click=once_per_click(act)
+        >
             {label}
         </button>
     }
@@ -176,7 +206,11 @@ pub fn Announcement(shown: Shown, summary: Memo<Summary>) -> impl IntoView {
             Err(error) => leptos::logging::warn!("no timer for announcements: {error:?}"),
         }
     });
-    view! { <p class="unseen" aria-live="polite" aria-atomic="true">{settled}</p> }
+    view! {
+        <p class="unseen" aria-live="polite" aria-atomic="true">
+            {settled}
+        </p>
+    }
 }
 
 /// Browser cases read the claims back into their types.

@@ -234,12 +234,18 @@ fn is_typing(event: &KeyboardEvent) -> bool {
 #[component]
 pub fn ShortcutsButton(shortcuts: Shortcuts) -> impl IntoView {
     view! {
-        <button class="quiet" type="button" id="list-keys" data-testid="list-keys"
-            title="Lists the keyboard shortcuts" aria-haspopup="dialog"
+        <button
+            class="quiet"
+            type="button"
+            id="list-keys"
+            data-testid="list-keys"
+            title="Lists the keyboard shortcuts"
+            aria-haspopup="dialog"
             on:click=move |_| {
                 shortcuts.draws_all.set(true);
                 request_animation_frame(move || shortcuts.show());
-            }>
+            }
+        >
             "Keyboard"
         </button>
     }
@@ -274,23 +280,26 @@ pub fn ShortcutsDialog(shortcuts: Shortcuts) -> impl IntoView {
         }
     });
     view! {
-        <dialog class="card raised shortcuts" aria-labelledby="shortcuts-title" data-testid="keys-dialog"
-            node_ref=shortcuts.dialog on:close=closed>
+        <dialog
+            class="card raised shortcuts"
+            aria-labelledby="shortcuts-title"
+            data-testid="keys-dialog"
+            node_ref=shortcuts.dialog
+            on:close=closed
+        >
             <div class="head">
                 <h2 id="shortcuts-title">"Keyboard"</h2>
-                <button type="button" data-testid="keys-close" on:click=close>"Close"</button>
+                <button type="button" data-testid="keys-close" on:click=close>
+                    "Close"
+                </button>
             </div>
             <h3>"Outside text fields"</h3>
-            <dl class:off=move || !shortcuts.on.get()>
-                {parts.collect_view()}
-                <Line keys=vec!["?"] words="open this list" />
-            </dl>
-            <p class="hint">
-                "Without Latin letters, use the positions of a US keyboard."
-            </p>
+            <dl class:off=move || {
+                !shortcuts.on.get()
+            }>{parts.collect_view()} <Line keys=vec!["?"] words="open this list" /></dl>
+            <p class="hint">"Without Latin letters, use the positions of a US keyboard."</p>
             <label class="check">
-                <input type="checkbox" data-testid="single-keys" prop:checked=shortcuts.on
-                    on:change=switch />
+                <input type="checkbox" data-testid="single-keys" prop:checked=shortcuts.on on:change=switch />
                 <span>"Use single-key shortcuts"</span>
             </label>
             <ActionMessage action hook="single-keys-told" />
@@ -301,9 +310,12 @@ pub fn ShortcutsDialog(shortcuts: Shortcuts) -> impl IntoView {
 
 #[component]
 fn Line(keys: Vec<&'static str>, #[prop(into)] words: String) -> impl IntoView {
-    let keys = keys
-        .into_iter()
-        .map(|key| view! { <kbd translate="no">{key}</kbd> " " });
+    let keys = keys.into_iter().map(|key| {
+        view! {
+            <kbd translate="no">{key}</kbd>
+            " "
+        }
+    });
     view! {
         <div>
             <dt>{keys.collect_view()}</dt>

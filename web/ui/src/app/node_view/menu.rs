@@ -20,13 +20,35 @@ pub fn NodeMenu(node: NodeControls, below: ActionStatus) -> impl IntoView {
     let close = NodeRef::<html::Button>::new();
     Effect::new(move |_| focus(close.get().as_ref()));
     view! {
-        <button class="opens-form" type="button" data-testid=Control::MoreActions(id).test_id() aria-label="More actions" aria-haspopup="dialog"
-            aria-expanded=move || navigation.is_open(menu).to_string() on:click=move |_| navigation.toggle_menu(menu)>"⋯"</button>
+        <button
+            class="opens-form"
+            type="button"
+            data-testid=Control::MoreActions(id).test_id()
+            aria-label="More actions"
+            aria-haspopup="dialog"
+            aria-expanded=move || navigation.is_open(menu).to_string()
+            on:click=move |_| navigation.toggle_menu(menu)
+        >
+            "⋯"
+        </button>
         <Show when=move || navigation.is_open(menu)>
-            <div class="card raised menu over-map" role="dialog" aria-label=format!("Node {id}") on:click:capture=guard_double_clicks()>
+            <div
+                class="card raised menu over-map"
+                role="dialog"
+                aria-label=format!("Node {id}")
+                on:click:capture=guard_double_clicks()
+            >
                 <div class="head">
                     <h2>{format!("Node {id}")}</h2>
-                    <button class="quiet close" type="button" aria-label="Close" node_ref=close on:click=move |_| navigation.close_menu()>"×"</button>
+                    <button
+                        class="quiet close"
+                        type="button"
+                        aria-label="Close"
+                        node_ref=close
+                        on:click=move |_| navigation.close_menu()
+                    >
+                        "×"
+                    </button>
                 </div>
                 <NodeActions node actions=Actions::new(below) />
             </div>

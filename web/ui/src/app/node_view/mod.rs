@@ -85,12 +85,20 @@ pub fn NodeView(
         <main class="node-view">
             <Notices client notices />
             <div class="own">
-                <Role id own faults><LoneNode shown node look /></Role>
+                <Role id own faults>
+                    <LoneNode shown node look />
+                </Role>
                 <Data own />
                 <Log own />
                 <WriteHere client shown controls node action=written />
-                <div class="own-results"><ActionMessage action=written hook="result" /><ActionMessage action hook="node-told" /></div>
-                <div class="own-buttons"><NodeViewButtons node=node_controls action /><NodeMenu node=node_controls below=action /></div>
+                <div class="own-results">
+                    <ActionMessage action=written hook="result" />
+                    <ActionMessage action hook="node-told" />
+                </div>
+                <div class="own-buttons">
+                    <NodeViewButtons node=node_controls action />
+                    <NodeMenu node=node_controls below=action />
+                </div>
             </div>
             <Outside id client shown controls summary ledger=live.ledger />
         </main>

@@ -76,15 +76,23 @@ pub fn Outside(
             <div class="outside-status">
                 <StatusBadge badge is_measuring=move || controls.is_measuring() />
                 <p tabindex="-1" node_ref=words data-testid="outside">
-                    <b>{headline}</b>" "<span>{move || summary.read().text()}</span>
+                    <b>{headline}</b>
+                    " "
+                    <span>{move || summary.read().text()}</span>
                 </p>
                 <Remedy controls help action words />
-                <Show when=offers_way_back><BringBack controls action hook="outside-bring-back" /></Show>
+                <Show when=offers_way_back>
+                    <BringBack controls action hook="outside-bring-back" />
+                </Show>
             </div>
             <ActionMessage action hook="outside-told" />
             <div class="outside-buttons">
                 <Counter client shown ledger summary is_guided=RwSignal::new(false) />
-                <nav aria-label="Windows"><span class="hint">"Show"</span><WindowNumbers controls action /><ShowCluster controls action /></nav>
+                <nav aria-label="Windows">
+                    <span class="hint">"Show"</span>
+                    <WindowNumbers controls action />
+                    <ShowCluster controls action />
+                </nav>
             </div>
             <Announcement shown summary />
         </section>

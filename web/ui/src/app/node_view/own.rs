@@ -23,13 +23,24 @@ pub fn Role(
     };
     view! {
         <div class=move || format!("own-role {}", own.read().look.class())>
-            <div class="ring large"><svg viewBox="-32 -32 64 64" aria-hidden="true" translate="no">{children()}</svg></div>
-            <h1><span class="unseen">{format!("Node {id}: ")}</span><span data-testid="own-role">{move || own.read().word}</span></h1>
+            <div class="ring large">
+                <svg viewBox="-32 -32 64 64" aria-hidden="true" translate="no">
+                    {children()}
+                </svg>
+            </div>
+            <h1>
+                <span class="unseen">{format!("Node {id}: ")}</span>
+                <span data-testid="own-role">{move || own.read().word}</span>
+            </h1>
             <p class="own-term" data-testid="own-term">
-                {move || faults.get().into_iter().map(|fault| view! { <span class="pill bad">{fault}</span> }).collect_view()}
+                {move || {
+                    faults.get().into_iter().map(|fault| view! { <span class="pill bad">{fault}</span> }).collect_view()
+                }}
                 <span>{term}</span>
             </p>
-            <p class="belief" data-testid="own-sentence">{move || own.read().sentence.clone()}</p>
+            <p class="belief" data-testid="own-sentence">
+                {move || own.read().sentence.clone()}
+            </p>
         </div>
     }
 }
@@ -39,8 +50,12 @@ pub fn Data(own: Memo<OwnState>) -> impl IntoView {
     view! {
         <div class="own-data">
             <h2 class="label">"Its data"</h2>
-            <p class="data last" translate="no" data-testid="own-data">{move || own.read().last_pair.as_deref().map(isolated)}</p>
-            <p class="data hint" translate="no" data-testid="own-other-data">{move || isolated(&own.read().other_data)}</p>
+            <p class="data last" translate="no" data-testid="own-data">
+                {move || own.read().last_pair.as_deref().map(isolated)}
+            </p>
+            <p class="data hint" translate="no" data-testid="own-other-data">
+                {move || isolated(&own.read().other_data)}
+            </p>
         </div>
     }
 }
@@ -52,7 +67,9 @@ pub fn Log(own: Memo<OwnState>) -> impl IntoView {
         <div class="own-log">
             <h2 class="label">"Its log"</h2>
             <p class="label">{move || own.read().stored.clone()}</p>
-            <ol translate="no" data-testid="own-log">{move || entries.get().into_iter().map(draw).collect_view()}</ol>
+            <ol translate="no" data-testid="own-log">
+                {move || entries.get().into_iter().map(draw).collect_view()}
+            </ol>
         </div>
     }
 }

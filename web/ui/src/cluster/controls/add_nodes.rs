@@ -33,12 +33,30 @@ pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
         });
     };
     view! {
-        <button type="button" data-testid="add-node" title="It copies the data as a learner, then becomes a voter" on:click=once_per_click(move || add(false))>"Add a node"</button>
-        <button type="button" data-testid="add-learner" on:click=once_per_click(move || add(true))>"Add a learner"<small>"it has no vote"</small></button>
-        <button type="button" data-testid="remove-node" hidden=move || controls.live.members.read().len() < 2 on:click=move |_| {
-            if let Some(id) = controls.live.members.read_untracked().last() {
-                actions.navigation.open_menu(Menu::Node(*id));
+        <button
+            type="button"
+            data-testid="add-node"
+            title="It copies the data as a learner, then becomes a voter"
+            on:click=once_per_click(move || add(false))
+        >
+            "Add a node"
+        </button>
+        <button type="button" data-testid="add-learner" on:click=once_per_click(move || add(true))>
+            "Add a learner"
+            <small>"it has no vote"</small>
+        </button>
+        <button
+            type="button"
+            data-testid="remove-node"
+            hidden=move || controls.live.members.read().len() < 2
+            on:click=move |_| {
+                if let Some(id) = controls.live.members.read_untracked().last() {
+                    actions.navigation.open_menu(Menu::Node(*id));
+                }
             }
-        }>"Remove a node"<small>"in its menu"</small></button>
+        >
+            "Remove a node"
+            <small>"in its menu"</small>
+        </button>
     }
 }

@@ -52,7 +52,13 @@ pub fn BreakButton(controls: Controls, action: ActionStatus, hook: &'static str)
         })
     };
     view! {
-        <button class="break-archive" type="button" data-testid=hook title="A broken archive keeps its data, but no node can reach it" on:click=once_per_click(toggle)>
+        <button
+            class="break-archive"
+            type="button"
+            data-testid=hook
+            title="A broken archive keeps its data, but no node can reach it"
+            on:click=once_per_click(toggle)
+        >
             {move || if is_broken() { "Repair" } else { "Break" }}
         </button>
     }
@@ -90,8 +96,17 @@ pub fn WipeDisksButton(controls: Controls, action: ActionStatus) -> impl IntoVie
     });
     let text = "Crash the nodes and wipe their disks? They can never run again. Writes stop until you restore new nodes from the archive.";
     view! {
-        <Show when=move || is_asking.get() && !controls.needs_restore()><Question text verb="Wipe" hook="wipe-disks" answer /></Show>
-        <button class="danger" type="button" data-testid="wipe-disks" class:idle=move || controls.needs_restore() title="Crashes the nodes and wipes their disks. The archive stays" on:click=move |_| is_asking.set(true)>
+        <Show when=move || is_asking.get() && !controls.needs_restore()>
+            <Question text verb="Wipe" hook="wipe-disks" answer />
+        </Show>
+        <button
+            class="danger"
+            type="button"
+            data-testid="wipe-disks"
+            class:idle=move || controls.needs_restore()
+            title="Crashes the nodes and wipes their disks. The archive stays"
+            on:click=move |_| is_asking.set(true)
+        >
             {move || if members.read().len() == 2 { "Wipe both nodes…" } else { "Wipe all nodes…" }}
         </button>
     }
@@ -142,13 +157,26 @@ pub fn ArchiveMenu(controls: Controls, action: ActionStatus) -> impl IntoView {
         <Destroy controls action />
         <ActionMessage action />
         <div class="archive-rows" data-testid="archive-rows">
-            {move || page.read().snapshots.first().map_or_else(|| view! { <h3>"No snapshot"</h3> }.into_any(), snapshot)}
-            <button type="button" hidden=move || keys() <= PAIRS_MAX as u64 on:click=move |_| { let skip = next_skip().or(Some(0)); query.write().skip_pairs = skip; }>
+            {move || {
+                page.read().snapshots.first().map_or_else(|| view! { <h3>"No snapshot"</h3> }.into_any(), snapshot)
+            }}
+            <button
+                type="button"
+                hidden=move || keys() <= PAIRS_MAX as u64
+                on:click=move |_| {
+                    let skip = next_skip().or(Some(0));
+                    query.write().skip_pairs = skip;
+                }
+            >
                 {move || if next_skip().is_some() { "Next keys" } else { "First keys" }}
             </button>
             <h3>"Write-ahead log (WAL): the entries after it"</h3>
             <ul>{move || page.read().records.iter().flat_map(record).collect_view()}</ul>
-            <button type="button" hidden=move || older().or(query.get().before).is_none() on:click=move |_| query.write().before = older()>
+            <button
+                type="button"
+                hidden=move || older().or(query.get().before).is_none()
+                on:click=move |_| query.write().before = older()
+            >
                 {move || if older().is_some() { "Older entries" } else { "Newest entries" }}
             </button>
         </div>
@@ -169,8 +197,21 @@ fn snapshot(row: &SnapshotRow) -> AnyView {
     let pairs = row.content.iter().flat_map(|content| &content.data.pairs);
     view! {
         <h3>{format!("Snapshot up to index {}: {about}", grouped(row.index))}</h3>
-        <ul>{pairs.map(|pair| view! { <li class="data" translate="no">{data(&pair.key)}" = "{data(&pair.value)}</li> }).collect_view()}</ul>
-    }.into_any()
+        <ul>
+            {pairs
+                .map(|pair| {
+                    view! {
+                        <li class="data" translate="no">
+                            {data(&pair.key)}
+                            " = "
+                            {data(&pair.value)}
+                        </li>
+                    }
+                })
+                .collect_view()}
+        </ul>
+    }
+    .into_any()
 }
 
 fn record(row: &RecordRow) -> Vec<AnyView> {
@@ -178,7 +219,15 @@ fn record(row: &RecordRow) -> Vec<AnyView> {
         return vec![view! { <li class="bad">"This record is damaged."</li> }.into_any()];
     };
     let line = |place: String, text: &str| {
-        view! { <li><small>{place}</small><span class="data" translate="no">{data(text)}</span></li> }.into_any()
+        view! {
+            <li>
+                <small>{place}</small>
+                <span class="data" translate="no">
+                    {data(text)}
+                </span>
+            </li>
+        }
+        .into_any()
     };
     let skipped = content
         .entries
@@ -260,8 +309,12 @@ fn Destroy(controls: Controls, action: ActionStatus) -> impl IntoView {
     view! {
         <div class="acts">
             <BreakButton controls action hook="menu-break-archive" />
-            <button type="button" data-testid="damage-archive" on:click=move |_| asked.set(Some(Harm::Damage))>"Damage…"</button>
-            <button type="button" data-testid="wipe-archive" on:click=move |_| asked.set(Some(Harm::Wipe))>"Wipe…"</button>
+            <button type="button" data-testid="damage-archive" on:click=move |_| asked.set(Some(Harm::Damage))>
+                "Damage…"
+            </button>
+            <button type="button" data-testid="wipe-archive" on:click=move |_| asked.set(Some(Harm::Wipe))>
+                "Wipe…"
+            </button>
         </div>
         {move || asked.get().map(question)}
     }

@@ -84,7 +84,11 @@ pub fn CardButtons(
             _ => [Some(Button::Verb(Verb::Start)), None],
         }
     });
-    view! { <p class="card-buttons" on:pointerdown=|event| event.stop_propagation()>{row(controls, id, action, buttons)}</p> }
+    view! {
+        <p class="card-buttons" on:pointerdown=|event| event.stop_propagation()>
+            {row(controls, id, action, buttons)}
+        </p>
+    }
 }
 
 #[component]
@@ -175,12 +179,18 @@ fn row<const N: usize>(
             }
         };
         view! {
-            <button type="button" hidden=move || words().is_none() data-testid=move || words().map(|(_, hook)| Control::of_node(hook, id).on_card().test_id())
+            <button
+                type="button"
+                hidden=move || words().is_none()
+                data-testid=move || words().map(|(_, hook)| Control::of_node(hook, id).on_card().test_id())
                 class:reopen=move || matches!(buttons.get()[place], Some(Button::Reopen | Button::ReopenWindow))
                 class:pause=move || buttons.get()[place] == Some(Button::Verb(Verb::Pause))
                 class:danger=move || buttons.get()[place] == Some(Button::Verb(Verb::Crash))
                 aria-label=move || words().map(|(label, _)| format!("{label}: node {id}"))
-                aria-disabled=move || is_spent().then_some("true") on:click=click on:pointerleave=move |_| held.set(None)>
+                aria-disabled=move || is_spent().then_some("true")
+                on:click=click
+                on:pointerleave=move |_| held.set(None)
+            >
                 {move || words().map(|(label, _)| label)}
             </button>
         }

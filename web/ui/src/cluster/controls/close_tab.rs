@@ -23,7 +23,16 @@ pub fn CloseTab(
         });
     };
     view! {
-        <button class="quiet" type="button" data-testid=Control::CloseTab(id).test_id() aria-label=format!("Close {name}")
-            title="Closes this browser tab" hidden=viewing on:click=close>"×"</button>
+        <button
+            class="quiet"
+            type="button"
+            data-testid=Control::CloseTab(id).test_id()
+            aria-label=format!("Close {name}")
+            title="Closes this browser tab"
+            hidden=viewing
+            on:click=close
+        >
+            "×"
+        </button>
     }
 }

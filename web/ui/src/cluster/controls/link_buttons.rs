@@ -63,8 +63,13 @@ pub fn LinkButtons(controls: Controls, links: Vec<Link>, action: ActionStatus) -
         view! { <LinkButton controls link action i current /> }
     });
     view! {
-        <div class="link-buttons" role="toolbar" aria-label="Links; arrow keys move between them"
-            node_ref=bar on:keydown=go>
+        <div
+            class="link-buttons"
+            role="toolbar"
+            aria-label="Links; arrow keys move between them"
+            node_ref=bar
+            on:keydown=go
+        >
             {buttons.collect_view()}
         </div>
     }
@@ -92,13 +97,21 @@ fn LinkButton(
         }
     };
     view! {
-        <button class="bare" type="button" title=format!("Link {}–{}", link.a, link.b) aria-label=words
+        <button
+            class="bare"
+            type="button"
+            title=format!("Link {}–{}", link.a, link.b)
+            aria-label=words
             data-cut=move || ways.get().is_cut()
-            style:left=rem(middle.x) style:top=rem(middle.y)
-            style:width=rem(link.length()) style=("--turn", format!("{turn:.1}deg"))
+            style:left=rem(middle.x)
+            style:top=rem(middle.y)
+            style:width=rem(link.length())
+            style=("--turn", format!("{turn:.1}deg"))
             data-testid=Control::Link(link.a, link.b).test_id()
             tabindex=move || if current.get() == i { "0" } else { "-1" }
-            on:focus=move |_| current.set(i) on:click=act></button>
+            on:focus=move |_| current.set(i)
+            on:click=act
+        ></button>
     }
 }
 
@@ -135,8 +148,14 @@ async fn set(controls: Controls, (a, b): (u64, u64), cut: bool) -> Result<String
 pub fn Heal(controls: Controls, action: ActionStatus) -> impl IntoView {
     let faulty = Memo::new(move |_| controls.live.faults.with(|f| !f.is_empty()));
     view! {
-        <button type="button" class="heal" data-testid="heal" title="Makes all links work again" hidden=move || !faulty.get() || action.is_refused()
-            on:click=move |_| controls.help(action, Help::Heal)>
+        <button
+            type="button"
+            class="heal"
+            data-testid="heal"
+            title="Makes all links work again"
+            hidden=move || !faulty.get() || action.is_refused()
+            on:click=move |_| controls.help(action, Help::Heal)
+        >
             "Heal"
         </button>
     }

@@ -55,7 +55,9 @@ pub fn LinkList(controls: Controls, viewing: Memo<bool>) -> impl IntoView {
                 LinkFilter::All => "all".to_owned(),
             };
             view! {
-                <option value=which.value() prop:selected=move || filter.get() == which>{words}</option>
+                <option value=which.value() prop:selected=move || filter.get() == which>
+                    {words}
+                </option>
             }
         };
         all.map(option).collect_view()
@@ -64,14 +66,23 @@ pub fn LinkList(controls: Controls, viewing: Memo<bool>) -> impl IntoView {
         <section class="link-list" aria-labelledby="links-title">
             <div class="head">
                 <h2 id="links-title">"Links now"</h2>
-                <span class="count" data-testid="links-count"
-                    data-claims=move || format!("impaired={}", controls.live.faults.read().len())>{count}</span>
+                <span
+                    class="count"
+                    data-testid="links-count"
+                    data-claims=move || format!("impaired={}", controls.live.faults.read().len())
+                >
+                    {count}
+                </span>
                 <label class="which" hidden=move || !many.get()>
                     <span>"List"</span>
-                    <select data-testid="links-listed" on:change=choose>{choices}</select>
+                    <select data-testid="links-listed" on:change=choose>
+                        {choices}
+                    </select>
                 </label>
             </div>
-            <p class="hint" hidden=move || !pairs.with(Vec::is_empty)>"A single node has no links."</p>
+            <p class="hint" hidden=move || !pairs.with(Vec::is_empty)>
+                "A single node has no links."
+            </p>
             <div hidden=move || viewing.get() || pairs.with(Vec::is_empty)>
                 <ul class="links" data-testid="links" aria-label="Links by direction">
                     <For each=move || shown.get() key=|pair| *pair let:pair>
@@ -111,10 +122,16 @@ fn Item(controls: Controls, pair: (u64, u64), edited: Edited) -> impl IntoView {
             <div class="ways">
                 <Way from=a to=b fault=there />
                 <Way from=b to=a fault=back />
-                <button class="disclose" type="button" data-testid=format!("edit-link-{a}-{b}")
+                <button
+                    class="disclose"
+                    type="button"
+                    data-testid=format!("edit-link-{a}-{b}")
                     aria-label=format!("Change the link {a}–{b}")
-                    aria-expanded=move || open.get().to_string() aria-controls=form.clone()
-                    node_ref=button on:click=change>
+                    aria-expanded=move || open.get().to_string()
+                    aria-controls=form.clone()
+                    node_ref=button
+                    on:click=change
+                >
                     "Change"
                 </button>
             </div>
@@ -131,9 +148,16 @@ fn Item(controls: Controls, pair: (u64, u64), edited: Edited) -> impl IntoView {
 #[component]
 fn Way(from: u64, to: u64, fault: Memo<LinkFault>) -> impl IntoView {
     view! {
-        <p class=move || format!("way {}", ImpairmentKind::from_fault(&fault.get()).word())
-            data-testid=format!("way-{from}-{to}")>
-            <span class="label" aria-hidden="true">{from}"→"{to}" "</span>
+        <p
+            class=move || format!("way {}", ImpairmentKind::from_fault(&fault.get()).word())
+            data-testid=format!("way-{from}-{to}")
+        >
+            <span class="label" aria-hidden="true">
+                {from}
+                "→"
+                {to}
+                " "
+            </span>
             <span class="unseen">{format!("from {from} to {to}: ")}</span>
             {move || words(&fault.get())}
         </p>
@@ -298,30 +322,39 @@ pub(super) fn Editor(
         }
     });
     view! {
-        <form class="choosers" on:submit=set autocomplete="off"
-            aria-label=format!("Change the link {a}–{b}")>
+        <form class="choosers" on:submit=set autocomplete="off" aria-label=format!("Change the link {a}–{b}")>
             <label>
                 <span>"Direction"</span>
                 <select data-testid="link-direction" on:change=turn>
-                    {DIRECTIONS.map(|d| view! {
-                        <option value=d.value() prop:selected=move || draft.direction.get() == d>
-                            {d.words(pair)}
-                        </option>
-                    }).collect_view()}
+                    {DIRECTIONS
+                        .map(|d| {
+                            view! {
+                                <option value=d.value() prop:selected=move || draft.direction.get() == d>
+                                    {d.words(pair)}
+                                </option>
+                            }
+                        })
+                        .collect_view()}
                 </select>
             </label>
             <label>
                 <span>"State"</span>
                 <select data-testid="link-state" on:change=choose>
-                    {KINDS.map(|kind| view! {
-                        <option value=kind.word() prop:selected=move || draft.kind.get() == kind>
-                            {kind.word()}
-                        </option>
-                    }).collect_view()}
+                    {KINDS
+                        .map(|kind| {
+                            view! {
+                                <option value=kind.word() prop:selected=move || draft.kind.get() == kind>
+                                    {kind.word()}
+                                </option>
+                            }
+                        })
+                        .collect_view()}
                 </select>
             </label>
             {fields.collect_view()}
-            <button type="submit" data-testid="link-set">"Set"</button>
+            <button type="submit" data-testid="link-set">
+                "Set"
+            </button>
             <ActionMessage action hook="link-told" />
         </form>
     }

@@ -97,7 +97,14 @@ pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
         )
     };
     let explained = move |verbs: &[Verb]| {
-        Vec::from_iter(verbs.iter().map(|&verb| view! { <div><VerbButton node verb press /><span>{verb.meaning()}</span></div> }))
+        Vec::from_iter(verbs.iter().map(|&verb| {
+            view! {
+                <div>
+                    <VerbButton node verb press />
+                    <span>{verb.meaning()}</span>
+                </div>
+            }
+        }))
     };
     let is_member = Memo::new(move |_| allowed.read().member);
     // A removed node can only be wiped.
@@ -105,9 +112,16 @@ pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
     let opener = move |own: DiskList, label: &'static str, verbs: &'static [Verb]| {
         view! {
             <Show when=move || verbs.iter().any(|verb| node.allows(*verb))>
-                <button class="drops" type="button" data-testid=format!("{}-{id}", own.id()) aria-controls=own.id()
+                <button
+                    class="drops"
+                    type="button"
+                    data-testid=format!("{}-{id}", own.id())
+                    aria-controls=own.id()
                     aria-expanded=move || (list.get() == Some(own)).to_string()
-                    on:click=move |_| list.update(|open| *open = (*open != Some(own)).then_some(own))>{label}</button>
+                    on:click=move |_| list.update(|open| *open = (*open != Some(own)).then_some(own))
+                >
+                    {label}
+                </button>
             </Show>
         }
     };
@@ -126,27 +140,56 @@ pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
             .unwrap_or_default()
     });
     view! {
-        <p class="problem" data-testid="menu-problem" hidden=move || problem.read().is_empty()>{problem}</p>
-        <div class="node-actions" hidden=move || asked.get().is_some() on:pointerover=move |event| explain(&event) on:focusin=move |event| explain(&event)>
+        <p class="problem" data-testid="menu-problem" hidden=move || problem.read().is_empty()>
+            {problem}
+        </p>
+        <div
+            class="node-actions"
+            hidden=move || asked.get().is_some()
+            on:pointerover=move |event| explain(&event)
+            on:focusin=move |event| explain(&event)
+        >
             <Group name="Process">
                 {buttons(PROCESS)}
-                {controls.client.capabilities().time.then(|| view! { <ExpireTimer controls id then=move || actions.navigation.close_menu() /> })}
+                {controls
+                    .client
+                    .capabilities()
+                    .time
+                    .then(|| view! { <ExpireTimer controls id then=move || actions.navigation.close_menu() /> })}
             </Group>
             <Group name="Network">
-                <Show when=move || is_member.get()><SideButtons controls id actions /></Show>
+                <Show when=move || is_member.get()>
+                    <SideButtons controls id actions />
+                </Show>
                 <Show when=move || node.allows(Verb::Crash)>
-                    <button type="button" data-testid="put-here" title="Sends the key and value under Data to this node" on:click=put>"Write here"</button>
+                    <button
+                        type="button"
+                        data-testid="put-here"
+                        title="Sends the key and value under Data to this node"
+                        on:click=put
+                    >
+                        "Write here"
+                    </button>
                 </Show>
             </Group>
-            <Group name="Disk">{buttons(&[Verb::RepairDisk])}{opener(DiskList::Break, "Break", FAULTS)}{opener(DiskList::Snapshot, "Snapshot", SNAPSHOT)}</Group>
+            <Group name="Disk">
+                {buttons(&[Verb::RepairDisk])}{opener(DiskList::Break, "Break", FAULTS)}
+                {opener(DiskList::Snapshot, "Snapshot", SNAPSHOT)}
+            </Group>
             <div class="verbs" id=DiskList::Break.id() hidden=move || list.get() != Some(DiskList::Break)>
-                <Show when=move || node.allows(Verb::HangDisk)><SlowDisk id press /></Show>
+                <Show when=move || node.allows(Verb::HangDisk)>
+                    <SlowDisk id press />
+                </Show>
                 {explained(FAULTS)}
                 <Group name="Damage">{buttons(DAMAGE)}</Group>
             </div>
-            <div class="verbs" id=DiskList::Snapshot.id() hidden=move || list.get() != Some(DiskList::Snapshot)>{explained(SNAPSHOT)}</div>
+            <div class="verbs" id=DiskList::Snapshot.id() hidden=move || list.get() != Some(DiskList::Snapshot)>
+                {explained(SNAPSHOT)}
+            </div>
             <Group name="Member">{buttons(MEMBER)}</Group>
-            <p class="meaning" aria-hidden="true" hidden=move || list.get().is_some()>{meaning}</p>
+            <p class="meaning" aria-hidden="true" hidden=move || list.get().is_some()>
+                {meaning}
+            </p>
         </div>
         {move || asked.get().map(question)}
         <ActionMessage action=actions.inside hook="menu-told" />
@@ -156,7 +199,12 @@ pub fn NodeActions(node: NodeControls, actions: Actions) -> impl IntoView {
 /// The stylesheet hides a group without buttons.
 #[component]
 fn Group(name: &'static str, children: Children) -> impl IntoView {
-    view! { <div role="group" aria-label=name><span aria-hidden="true">{name}</span><div class="acts">{children()}</div></div> }
+    view! {
+        <div role="group" aria-label=name>
+            <span aria-hidden="true">{name}</span>
+            <div class="acts">{children()}</div>
+        </div>
+    }
 }
 
 #[component]
@@ -174,8 +222,19 @@ fn SlowDisk(id: u64, press: Callback<Verb>) -> impl IntoView {
     };
     view! {
         <form on:submit=submit>
-            <button type="submit" data-testid=format!("slow-disk-{id}")>"Slow"</button>
-            <span>"by "<input data-testid=format!("disk-delay-{id}") aria-label="Delay of each write, in ms" inputmode="numeric" autocomplete="off" bind:value=typed />" ms per write"</span>
+            <button type="submit" data-testid=format!("slow-disk-{id}")>
+                "Slow"
+            </button>
+            <span>
+                "by "
+                <input
+                    data-testid=format!("disk-delay-{id}")
+                    aria-label="Delay of each write, in ms"
+                    inputmode="numeric"
+                    autocomplete="off"
+                    bind:value=typed
+                />" ms per write"
+            </span>
             <ActionMessage action hook="disk-delay-told" />
         </form>
     }

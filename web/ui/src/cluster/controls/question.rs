@@ -20,8 +20,23 @@ pub fn Question(
         <div class="question" role="group" aria-labelledby="asked" on:keydown=on_escape(move || answer.run(false))>
             <p id="asked">{text}</p>
             <div class="acts">
-                <button class="danger" type="button" data-testid=format!("confirm-{hook}") on:click=move |_| answer.run(true)>{verb}</button>
-                <button type="button" data-testid=format!("keep-{hook}") aria-describedby="asked" node_ref=keep on:click=move |_| answer.run(false)>"Keep"</button>
+                <button
+                    class="danger"
+                    type="button"
+                    data-testid=format!("confirm-{hook}")
+                    on:click=move |_| answer.run(true)
+                >
+                    {verb}
+                </button>
+                <button
+                    type="button"
+                    data-testid=format!("keep-{hook}")
+                    aria-describedby="asked"
+                    node_ref=keep
+                    on:click=move |_| answer.run(false)
+                >
+                    "Keep"
+                </button>
             </div>
         </div>
     }

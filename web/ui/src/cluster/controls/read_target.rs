@@ -59,8 +59,7 @@ pub fn ReplicaChooser(
     view! {
         <label hidden=idle>
             <span>{name}</span>
-            <select data-testid=format!("{of}-from") prop:value=chosen on:change=choose
-                disabled=idle>
+            <select data-testid=format!("{of}-from") prop:value=chosen on:change=choose disabled=idle>
                 <option value="leader">{move || if has_leader.get() { "leader" } else { "any" }}</option>
                 <For each=move || controls.live.members.get() key=|id| *id let:id>
                     <option value=id.to_string()>"node " {id}</option>
@@ -69,10 +68,14 @@ pub fn ReplicaChooser(
         </label>
         <label hidden=idle>
             <span>"Read"</span>
-            <select data-testid=format!("{of}-read") on:change=fresh disabled=move || idle() || is_always_stale
+            <select
+                data-testid=format!("{of}-read")
+                on:change=fresh
+                disabled=move || idle() || is_always_stale
                 prop:value=move || word(choice.consistency.get())
                 title="Linearizable: up to date, confirmed by a majority. Stale: whatever this \
-                       node has applied.">
+                 node has applied."
+            >
                 <option value="linearizable">"linearizable"</option>
                 <option value="stale">"stale"</option>
             </select>

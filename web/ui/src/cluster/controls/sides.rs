@@ -59,7 +59,12 @@ pub fn SideButtons(controls: Controls, id: u64, actions: Actions) -> impl IntoVi
         };
         let others = Vec::from_iter(side.iter().map(|other| (*other, RwSignal::new(false))));
         let boxes = others.clone().into_iter().map(|(other, is_chosen)| {
-            view! { <label class="check"><input type="checkbox" data-testid=format!("with-{other}") bind:checked=is_chosen />{format!("node {other}")}</label> }
+            view! {
+                <label class="check">
+                    <input type="checkbox" data-testid=format!("with-{other}") bind:checked=is_chosen />
+                    {format!("node {other}")}
+                </label>
+            }
         });
         let press = move |_| {
             let chosen = others
@@ -74,10 +79,20 @@ pub fn SideButtons(controls: Controls, id: u64, actions: Actions) -> impl IntoVi
                 actions.run(controls.change_side(id, SideChange::CutOffWith(chosen)));
             }
         };
-        let button =
-            view! { <button type="button" data-testid=hook on:click=press>{label}</button> };
+        let button = view! {
+            <button type="button" data-testid=hook on:click=press>
+                {label}
+            </button>
+        };
         if has_choice {
-            view! { <div class="together" role="group" aria-label="Cut off">{button}"alone, or together with:"{boxes.collect_view()}</div> }.into_any()
+            view! {
+                <div class="together" role="group" aria-label="Cut off">
+                    {button}
+                    "alone, or together with:"
+                    {boxes.collect_view()}
+                </div>
+            }
+            .into_any()
         } else {
             button.into_any()
         }

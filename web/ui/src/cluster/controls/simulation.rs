@@ -46,13 +46,20 @@ pub fn EventActions(
         ("Lose", "lose", "The message never arrives", Meddling::Drop),
     ];
     let possible = if is_message { 4 } else { 2 };
-    let buttons = all.into_iter().take(possible).map(|(label, hook, title, how)| {
-        let act = move |_| {
-            controls.client.direct( &ToSimulation::Meddle(id, how));
-            then.run(());
-        };
-        view! { <button type="button" title=title data-testid=format!("{hook}-{id}") on:click=act>{label}</button> }
-    });
+    let buttons = all
+        .into_iter()
+        .take(possible)
+        .map(|(label, hook, title, how)| {
+            let act = move |_| {
+                controls.client.direct(&ToSimulation::Meddle(id, how));
+                then.run(());
+            };
+            view! {
+                <button type="button" title=title data-testid=format!("{hook}-{id}") on:click=act>
+                    {label}
+                </button>
+            }
+        });
     view! { <div class="acts">{buttons.collect_view()}</div> }
 }
 
@@ -71,6 +78,14 @@ pub fn ExpireTimer(controls: Controls, id: u64, then: impl Fn() + 'static) -> im
         then();
     };
     view! {
-        <button type="button" hidden=move || !has_timer() data-testid=format!("expire-{id}") title="Its election timer expires now" on:click=expire>"Time out"</button>
+        <button
+            type="button"
+            hidden=move || !has_timer()
+            data-testid=format!("expire-{id}")
+            title="Its election timer expires now"
+            on:click=expire
+        >
+            "Time out"
+        </button>
     }
 }

@@ -36,9 +36,17 @@ pub fn StopTime(controls: Controls) -> impl IntoView {
         false => "Opens a simulated copy, to go step by step",
     };
     view! {
-        <a class="button leaves stop-time" data-testid="stop-time" href=href on:pointerdown=move |_| update() on:focus=move |_| update()
+        <a
+            class="button leaves stop-time"
+            data-testid="stop-time"
+            href=href
+            on:pointerdown=move |_| update()
+            on:focus=move |_| update()
             on:click:target=move |event| event.target().set_href(&untrack(link).unwrap_or_default())
-            target=move || needs_new_tab.get().then_some("_blank") rel="noopener" title=title>
+            target=move || needs_new_tab.get().then_some("_blank")
+            rel="noopener"
+            title=title
+        >
             "Stop time"
         </a>
     }

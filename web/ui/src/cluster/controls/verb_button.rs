@@ -15,8 +15,16 @@ pub(super) fn VerbButton(node: NodeControls, verb: Verb, press: Callback<Verb>) 
     let asks = warning(verb, &node.allowed.read_untracked()).is_some();
     view! {
         <Show when=move || node.allows(verb)>
-            <button class:danger=asks || verb == Verb::Crash type="button" data-testid=Control::of_verb(verb, node.id).test_id() title=verb.meaning()
-                on:click=once_per_click(move || press.run(verb))>{verb.label()}{asks.then_some("…")}</button>
+            <button
+                class:danger=asks || verb == Verb::Crash
+                type="button"
+                data-testid=Control::of_verb(verb, node.id).test_id()
+                title=verb.meaning()
+                on:click=once_per_click(move || press.run(verb))
+            >
+                {verb.label()}
+                {asks.then_some("…")}
+            </button>
         </Show>
     }
 }
@@ -31,8 +39,16 @@ pub fn InsideVerbs(node: NodeControls, action: ActionStatus) -> impl IntoView {
             }
         };
         view! {
-            <button class:danger=verb == Verb::Crash type="button" data-testid=Control::of_verb(verb, node.id).test_id() title=verb.meaning() on:click=press
-                aria-disabled=move || action.disabled().or((!node.allows(verb)).then_some("true"))>{verb.label()}</button>
+            <button
+                class:danger=verb == Verb::Crash
+                type="button"
+                data-testid=Control::of_verb(verb, node.id).test_id()
+                title=verb.meaning()
+                on:click=press
+                aria-disabled=move || action.disabled().or((!node.allows(verb)).then_some("true"))
+            >
+                {verb.label()}
+            </button>
         }
     })
 }

@@ -57,9 +57,16 @@ pub fn SideBySide(controls: Controls, action: ActionStatus, hook: &'static str) 
     });
     move || {
         first.get().map(|id| view! {
-        <button class="side-by-side" type="button" data-testid=hook title="Gives each node a small window of its own"
-            on:click=controls.with_windows(action, async move |windows| windows.begin(id).await)>"Side by side"</button>
-    })
+            <button
+                class="side-by-side"
+                type="button"
+                data-testid=hook
+                title="Gives each node a small window of its own"
+                on:click=controls.with_windows(action, async move |windows| windows.begin(id).await)
+            >
+                "Side by side"
+            </button>
+        })
     }
 }
 
@@ -80,8 +87,17 @@ pub fn ShowWindow(
         )
     };
     view! {
-        <button class="show-window" class:unopened=move || !is_open() type="button" data-testid=format!("{hook}-{id}") title=meaning aria-label=meaning
-            on:click=controls.with_windows(action, async move |windows| windows.show(id).await)>{label}</button>
+        <button
+            class="show-window"
+            class:unopened=move || !is_open()
+            type="button"
+            data-testid=format!("{hook}-{id}")
+            title=meaning
+            aria-label=meaning
+            on:click=controls.with_windows(action, async move |windows| windows.show(id).await)
+        >
+            {label}
+        </button>
     }
 }
 
@@ -94,7 +110,11 @@ pub fn WindowNumbers(controls: Controls, action: ActionStatus) -> impl IntoView 
         ids.retain(|id| windows.viewed != Some(*id) && (opens.get() || windows.open.contains(id)));
         ids
     };
-    view! { <For each=ids key=|id| *id let:id><ShowWindow controls id action hook="window" label=id.to_string() /></For> }
+    view! {
+        <For each=ids key=|id| *id let:id>
+            <ShowWindow controls id action hook="window" label=id.to_string() />
+        </For>
+    }
 }
 
 /// On the whole page, which covers the windows when it comes to the front.
@@ -126,8 +146,15 @@ pub fn BringBack(controls: Controls, action: ActionStatus, hook: &'static str) -
         Ok(())
     };
     view! {
-        <button class="bring-back" type="button" data-testid=hook title="Runs all nodes in one page, and closes their windows"
-            on:click=controls.with_windows(action, bring_back)>"Bring the nodes back"</button>
+        <button
+            class="bring-back"
+            type="button"
+            data-testid=hook
+            title="Runs all nodes in one page, and closes their windows"
+            on:click=controls.with_windows(action, bring_back)
+        >
+            "Bring the nodes back"
+        </button>
     }
 }
 
@@ -143,12 +170,31 @@ pub fn ShowNode(controls: Controls, action: ActionStatus) -> impl IntoView {
     });
     move || {
         own.get().map(|id| {
-        let look = move || live.status.read().node(id).map_or(Look::Unknown, Look::from_node);
-        view! {
-            <button class=move || format!("show-node {}", look().class()) type="button" data-testid=Control::ShowNode.test_id() title="Shows only what this node knows"
-                on:click=controls.with_windows(action, async move |windows| { windows.show_node(id); Ok(()) })>{format!("This tab is node {id}")}</button>
-        }
-    })
+            let look = move || {
+                live.status
+                    .read()
+                    .node(id)
+                    .map_or(Look::Unknown, Look::from_node)
+            };
+            view! {
+                <button
+                    class=move || format!("show-node {}", look().class())
+                    type="button"
+                    data-testid=Control::ShowNode.test_id()
+                    title="Shows only what this node knows"
+                    on:click=controls
+                        .with_windows(
+                            action,
+                            async move |windows| {
+                                windows.show_node(id);
+                                Ok(())
+                            },
+                        )
+                >
+                    {format!("This tab is node {id}")}
+                </button>
+            }
+        })
     }
 }
 
@@ -160,5 +206,14 @@ pub fn ShowCluster(controls: Controls, action: ActionStatus) -> impl IntoView {
         request_animation_frame(|| _ = focus_control(Control::ShowNode));
         Ok(())
     };
-    view! { <button type="button" data-testid="show-cluster" title="Shows the whole page in this window" on:click=controls.with_windows(action, show)>"Cluster"</button> }
+    view! {
+        <button
+            type="button"
+            data-testid="show-cluster"
+            title="Shows the whole page in this window"
+            on:click=controls.with_windows(action, show)
+        >
+            "Cluster"
+        </button>
+    }
 }

@@ -155,10 +155,26 @@ pub fn Cursor(player: Player, window: Window, children: Children) -> impl IntoVi
         })
     });
     view! {
-        <div id="diagram-cursor" role="slider" tabindex="0" aria-label="Moment in the diagram" data-testid=Control::DiagramCursor.test_id()
-            aria-valuemin="0" aria-valuemax=move || count(None) aria-valuenow=move || count(shown.past_ms()) aria-valuetext=text
-            node_ref=slider use:own_swipes on:pointerdown=press on:pointermove=drag on:click=click on:wheel=wheel on:keydown=keys
-            on:pointerup=move |event| pinch.release(&event) on:pointercancel=move |event| pinch.release(&event)>
+        <div
+            id="diagram-cursor"
+            role="slider"
+            tabindex="0"
+            aria-label="Moment in the diagram"
+            data-testid=Control::DiagramCursor.test_id()
+            aria-valuemin="0"
+            aria-valuemax=move || count(None)
+            aria-valuenow=move || count(shown.past_ms())
+            aria-valuetext=text
+            node_ref=slider
+            use:own_swipes
+            on:pointerdown=press
+            on:pointermove=drag
+            on:click=click
+            on:wheel=wheel
+            on:keydown=keys
+            on:pointerup=move |event| pinch.release(&event)
+            on:pointercancel=move |event| pinch.release(&event)
+        >
             {children()}
         </div>
     }

@@ -39,7 +39,16 @@ const SHAPES: [(&str, &str, &str); 6] = [
 #[component]
 pub fn Legend() -> impl IntoView {
     let item = |(shape, name, title): (&'static str, &'static str, &'static str)| {
-        view! { <li title=title><svg viewBox="0 0 14 12" aria-hidden="true" inner_html=shape></svg>{name}</li> }
+        view! {
+            <li title=title>
+                <svg viewBox="0 0 14 12" aria-hidden="true" inner_html=shape></svg>
+                {name}
+            </li>
+        }
     };
-    view! { <ul class="shapes" aria-label="Legend" data-testid="diagram-legend">{SHAPES.map(item)}</ul> }
+    view! {
+        <ul class="shapes" aria-label="Legend" data-testid="diagram-legend">
+            {SHAPES.map(item)}
+        </ul>
+    }
 }

@@ -110,10 +110,18 @@ pub fn Diagram(
             coming.with(|all| all.iter().find(|it| it.0 == id).and_then(|it| it.2))
         });
         view! {
-            <button class="bare" type="button" class:unseen=move || place.get().is_none() data-testid=Control::ComingEvent(id).test_id() title=what.clone()
-                aria-label=format!("Coming: {what}") aria-haspopup="dialog"
-                style:left=move || place.get().map(|at| rem(at.0)) style:top=move || place.get().map(|at| rem(at.1))
-                on:click=move |_| navigation.toggle_menu(Menu::Event(id))></button>
+            <button
+                class="bare"
+                type="button"
+                class:unseen=move || place.get().is_none()
+                data-testid=Control::ComingEvent(id).test_id()
+                title=what.clone()
+                aria-label=format!("Coming: {what}")
+                aria-haspopup="dialog"
+                style:left=move || place.get().map(|at| rem(at.0))
+                style:top=move || place.get().map(|at| rem(at.1))
+                on:click=move |_| navigation.toggle_menu(Menu::Event(id))
+            ></button>
         }
     };
     let svg = Memo::new(move |_| drawing.with(|it| it.svg.clone()));
@@ -121,41 +129,94 @@ pub fn Diagram(
         drawing.with(|it| Vec::from_iter(it.list.iter().cloned().zip(it.claims.clone())))
     });
     view! {
-        <section class="diagram" id="diagram" aria-labelledby="diagram-title" data-testid="diagram" hidden=move || !is_open.get()>
+        <section
+            class="diagram"
+            id="diagram"
+            aria-labelledby="diagram-title"
+            data-testid="diagram"
+            hidden=move || !is_open.get()
+        >
             <div class="head">
-                <h2 id="diagram-title" title="In order, but not to scale">"Messages"</h2>
+                <h2 id="diagram-title" title="In order, but not to scale">
+                    "Messages"
+                </h2>
                 <label class="check" hidden=move || only().is_none()>
                     <input type="checkbox" data-testid="diagram-only" bind:checked=window.only_focus />
                     <span>{only}</span>
                 </label>
                 <ActionMessage action hook="diagram-told" />
-                <p class="hint" data-testid="diagram-note"
-                    data-claims=move || drawing.with(|it| format!("gap={} fold={}", it.has_gap, it.has_fold))>{note}</p>
-                <button class="quiet" type="button" data-testid="diagram-newest" hidden=move || !window.has_left()
-                    on:click=move |_| window.follow()>"Newest"</button>
+                <p
+                    class="hint"
+                    data-testid="diagram-note"
+                    data-claims=move || drawing.with(|it| format!("gap={} fold={}", it.has_gap, it.has_fold))
+                >
+                    {note}
+                </p>
+                <button
+                    class="quiet"
+                    type="button"
+                    data-testid="diagram-newest"
+                    hidden=move || !window.has_left()
+                    on:click=move |_| window.follow()
+                >
+                    "Newest"
+                </button>
                 <div class="choosers" id=DIAGRAM_DETAILS hidden=move || !details.get()>
                     <label class="check">
                         <input type="checkbox" data-testid="heartbeats" bind:checked=heartbeats />
                         <span>"Heartbeats"</span>
                     </label>
-                    <button type="button" aria-label="Zoom out" data-testid="diagram-out" on:click=move |_| _ = window.zoom_by(2.0)>"−"</button>
-                    <button type="button" aria-label="Zoom in" data-testid="diagram-in" on:click=move |_| _ = window.zoom_by(0.5)>"+"</button>
-                    <button type="button" data-testid="save-diagram" title="Saves the diagram as an SVG" on:click=save>"Save"</button>
+                    <button
+                        type="button"
+                        aria-label="Zoom out"
+                        data-testid="diagram-out"
+                        on:click=move |_| _ = window.zoom_by(2.0)
+                    >
+                        "−"
+                    </button>
+                    <button
+                        type="button"
+                        aria-label="Zoom in"
+                        data-testid="diagram-in"
+                        on:click=move |_| _ = window.zoom_by(0.5)
+                    >
+                        "+"
+                    </button>
+                    <button type="button" data-testid="save-diagram" title="Saves the diagram as an SVG" on:click=save>
+                        "Save"
+                    </button>
                 </div>
             </div>
             <div class="paper" node_ref=area>
                 <Cursor player window>
-                    <svg viewBox=move || format!("0 0 {} {}", size.get().0.max(1.0), size.get().1.max(1.0))
-                        aria-hidden="true" translate="no" inner_html=svg></svg>
+                    <svg
+                        viewBox=move || format!("0 0 {} {}", size.get().0.max(1.0), size.get().1.max(1.0))
+                        aria-hidden="true"
+                        translate="no"
+                        inner_html=svg
+                    ></svg>
                 </Cursor>
                 <ol class="unseen" aria-label="The diagram as a list" data-testid="diagram-list">
-                    {move || list.get().into_iter().map(|(it, claims)| view! { <li data-claims=claims>{it}</li> }).collect_view()}
+                    {move || {
+                        list
+                            .get()
+                            .into_iter()
+                            .map(|(it, claims)| view! { <li data-claims=claims>{it}</li> })
+                            .collect_view()
+                    }}
                 </ol>
-                {shown.capabilities.time.then(|| view! {
-                    <div class="coming" data-testid="coming">
-                        <For each=move || coming.get() key=|it| it.0 let:it>{button(it.0, it.1)}</For>
-                    </div>
-                })}
+                {shown
+                    .capabilities
+                    .time
+                    .then(|| {
+                        view! {
+                            <div class="coming" data-testid="coming">
+                                <For each=move || coming.get() key=|it| it.0 let:it>
+                                    {button(it.0, it.1)}
+                                </For>
+                            </div>
+                        }
+                    })}
             </div>
             <Legend />
         </section>

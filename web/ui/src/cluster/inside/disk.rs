@@ -40,31 +40,61 @@ pub fn Disk(
     view! {
         <div class="band disk" role="group" aria-labelledby="disk-title" data-testid="disk">
             <div class="title">
-                <h3 id="disk-title">"Disk"</h3><p>"survives a crash"<span class="wide">" · "{place}</span></p>
-                <p class="owner" data-testid="disk-owner" class:contested=move || old_epoch.get().is_some()
-                    title="Each start raises the epoch. Only the host with the newest epoch may write">
+                <h3 id="disk-title">"Disk"</h3>
+                <p>"survives a crash"<span class="wide">" · "{place}</span></p>
+                <p
+                    class="owner"
+                    data-testid="disk-owner"
+                    class:contested=move || old_epoch.get().is_some()
+                    title="Each start raises the epoch. Only the host with the newest epoch may write"
+                >
                     {move || old_epoch.get().map(|epoch| view! { <s>{format!("old host: epoch {epoch}")}</s> })}
-                    {move || picture.read().disk_epoch.map(|epoch| view! { <span>{format!("owner: epoch {epoch}")}</span> })}
+                    {move || {
+                        picture.read().disk_epoch.map(|epoch| view! { <span>{format!("owner: epoch {epoch}")}</span> })
+                    }}
                 </p>
             </div>
-            <For each=move || 0..snapshots.get() key=|nth| *nth let:nth><Snapshot picture position nth is_past /></For>
+            <For each=move || 0..snapshots.get() key=|nth| *nth let:nth>
+                <Snapshot picture position nth is_past />
+            </For>
             <div class="line wal-title">
-                <h4 class="name">"WAL"</h4>{number_titles()}
-                <p><span class="wide">"the write-ahead log"{move || has_gaps().then_some(" · old records get merged or deleted")}</span>
-                <button class="quiet" type="button" data-testid="older-records" on:click=older
-                    hidden=move || wal.with(|wal| wal.older + wal.newer == 0) aria-disabled=move || (!has_older()).then_some("true")>
-                    {move || format!("▴ {} older", grouped(wal.read().older))}
-                </button>
-                <button class="quiet" type="button" data-testid="newest-records" on:click=move |_| position.show_records(Some(NEWEST))
-                    hidden=move || position.before.get().is_none() && wal.read().newer == 0 aria-disabled=move || (wal.read().newer == 0).then_some("true")>
-                    "▾ newest"
-                </button></p>
+                <h4 class="name">"WAL"</h4>
+                {number_titles()}
+                <p>
+                    <span class="wide">
+                        "the write-ahead log"{move || has_gaps().then_some(" · old records get merged or deleted")}
+                    </span>
+                    <button
+                        class="quiet"
+                        type="button"
+                        data-testid="older-records"
+                        on:click=older
+                        hidden=move || wal.with(|wal| wal.older + wal.newer == 0)
+                        aria-disabled=move || (!has_older()).then_some("true")
+                    >
+                        {move || format!("▴ {} older", grouped(wal.read().older))}
+                    </button>
+                    <button
+                        class="quiet"
+                        type="button"
+                        data-testid="newest-records"
+                        on:click=move |_| position.show_records(Some(NEWEST))
+                        hidden=move || position.before.get().is_none() && wal.read().newer == 0
+                        aria-disabled=move || (wal.read().newer == 0).then_some("true")
+                    >
+                        "▾ newest"
+                    </button>
+                </p>
             </div>
             <div class="records" node_ref=records>
-                <div class="line ruler"><div node_ref=ruler></div></div>
+                <div class="line ruler">
+                    <div node_ref=ruler></div>
+                </div>
                 <div data-testid="records">
                     {move || wal.get().rows.into_iter().map(row).collect_view()}
-                    <p class="absence" data-testid="disk-absent" hidden=move || !wal.read().rows.is_empty()>{absence}</p>
+                    <p class="absence" data-testid="disk-absent" hidden=move || !wal.read().rows.is_empty()>
+                        {absence}
+                    </p>
                 </div>
             </div>
         </div>
@@ -102,7 +132,11 @@ fn Snapshot(
                 .collect_view()
                 .into_any(),
             (None, Some(damage)) => {
-                view! { <span class="note problem" title=damage><span>"damaged"</span></span> }
+                view! {
+                    <span class="note problem" title=damage>
+                        <span>"damaged"</span>
+                    </span>
+                }
                     .into_any()
             }
             (None, None) => view! { <span class="hint">{if is_past.get() { "not recorded" } else { "reading…" }}</span> }.into_any(),
@@ -150,15 +184,37 @@ fn Snapshot(
     };
     let name = if nth == 0 { "Snapshot" } else { "Fallback" };
     view! {
-        <div class=class data-testid=if nth == 0 { "disk-snapshot" } else { "disk-fallback" } data-index=move || snapshot.get().map(|it| it.row.index)>
+        <div
+            class=class
+            data-testid=if nth == 0 { "disk-snapshot" } else { "disk-fallback" }
+            data-index=move || snapshot.get().map(|it| it.row.index)
+        >
             <span class="name">{name}</span>
-            <div class="pairs" role="group" aria-label=name tabindex="0" class:whole=is_whole on:click=move |_| is_whole.update(|it| *it = !*it)
-                style:grid-column=move || snapshot.get().map(|it| columns((TERM_COLUMN, it.last_column)))><p>{contents}</p></div>
+            <div
+                class="pairs"
+                role="group"
+                aria-label=name
+                tabindex="0"
+                class:whole=is_whole
+                on:click=move |_| is_whole.update(|it| *it = !*it)
+                style:grid-column=move || snapshot.get().map(|it| columns((TERM_COLUMN, it.last_column)))
+            >
+                <p>{contents}</p>
+            </div>
             <p class="about">
-                {move || snapshot.get().filter(|it| it.is_from_leader).map(|_| view! { <strong data-testid="from-leader">"sent by the leader"</strong> })}
-                {(nth > 0).then_some("the older snapshot · ")}{which}{move || snapshot.get().map(|it| it.words())}
-                <button class="quiet" type="button" data-testid="next-keys" on:click=turn
-                    hidden=move || position.is_replay() || skipped() == 0 && is_at_end()>
+                {move || {
+                    snapshot
+                        .get()
+                        .filter(|it| it.is_from_leader)
+                        .map(|_| view! { <strong data-testid="from-leader">"sent by the leader"</strong> })
+                }} {(nth > 0).then_some("the older snapshot · ")}{which}{move || snapshot.get().map(|it| it.words())}
+                <button
+                    class="quiet"
+                    type="button"
+                    data-testid="next-keys"
+                    on:click=turn
+                    hidden=move || position.is_replay() || skipped() == 0 && is_at_end()
+                >
                     {move || if is_at_end() { "first keys" } else { "next keys ›" }}
                 </button>
             </p>

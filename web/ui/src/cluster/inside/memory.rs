@@ -16,9 +16,12 @@ pub fn Memory(
     let memory = Memo::new(move |_| picture.read().memory.clone());
     let meter = move || {
         let (part, words) = memory.get()?.next_snapshot?;
-        Some(
-            view! { <p class="meter" data-testid="next-snapshot">{words}<i style=("--part", format!("{part:.3}"))></i></p> },
-        )
+        Some(view! {
+            <p class="meter" data-testid="next-snapshot">
+                {words}
+                <i style=("--part", format!("{part:.3}"))></i>
+            </p>
+        })
     };
     let log = move || {
         memory
@@ -44,19 +47,34 @@ pub fn Memory(
     let is_empty = move || memory.read().is_none();
     view! {
         <div class="band memory" class:empty=is_empty role="group" aria-labelledby="memory-title" data-testid="memory">
-            <div class="title"><h3 id="memory-title">"Memory"</h3><p>"lost in a crash"</p>{meter}</div>
+            <div class="title">
+                <h3 id="memory-title">"Memory"</h3>
+                <p>"lost in a crash"</p>
+                {meter}
+            </div>
             {log}
             <div class="line state" hidden=is_empty>
                 <span class="name">"Data"</span>
                 <div>
-                    <div class="pairs" data-testid="memory-data" role="group" aria-label="Pairs in memory" tabindex="0"
-                        class:whole=is_whole on:click=move |_| is_whole.update(|it| *it = !*it)>
+                    <div
+                        class="pairs"
+                        data-testid="memory-data"
+                        role="group"
+                        aria-label="Pairs in memory"
+                        tabindex="0"
+                        class:whole=is_whole
+                        on:click=move |_| is_whole.update(|it| *it = !*it)
+                    >
                         <p>{move || pairs.read().iter().map(|(it, source)| pair(it, *source)).collect_view()}</p>
                     </div>
                     <p class="about">{about}</p>
                 </div>
             </div>
-            <p class="absence" data-testid="memory-absent" hidden=move || !is_empty()><strong>{move || absence.read().0}</strong>" "{move || absence.get().1}</p>
+            <p class="absence" data-testid="memory-absent" hidden=move || !is_empty()>
+                <strong>{move || absence.read().0}</strong>
+                " "
+                {move || absence.get().1}
+            </p>
         </div>
     }
 }

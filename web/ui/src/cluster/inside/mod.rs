@@ -76,8 +76,11 @@ pub fn Inside(
     move || {
         was_opened.get().then(|| {
             view! {
-            <Styled file="inside.css"><Panel client shown controls requested guide_step /></Styled>
-        }.into_any()
+                <Styled file="inside.css">
+                    <Panel client shown controls requested guide_step />
+                </Styled>
+            }
+            .into_any()
         })
     }
 }
@@ -182,7 +185,10 @@ fn Panel(
         let (id, rows) = dead_leader.get()?;
         Some(view! {
             <div class="band other" data-testid="dead-leader" data-id=id>
-                <div class="title"><h3>{format!("Disk of node {}", name(id))}</h3><p>"the old leader, which is down"</p></div>
+                <div class="title">
+                    <h3>{format!("Disk of node {}", name(id))}</h3>
+                    <p>"the old leader, which is down"</p>
+                </div>
                 {rows.into_iter().map(row).collect_view()}
             </div>
         })
@@ -206,24 +212,55 @@ fn Panel(
     };
     let is_replay = move || step.get().is_some() && position.is_replay();
     view! {
-        <section class="card inside" aria-labelledby="inside-title" data-testid="inside" data-id=move || navigation.inspected_node() hidden=move || navigation.inspected_node().is_none()
-            class:simulated=shown.capabilities.time class:replay=is_replay data-step=move || step.get().map(|step| format!("{step:?}")) on:keydown=on_escape(close)>
+        <section
+            class="card inside"
+            aria-labelledby="inside-title"
+            data-testid="inside"
+            data-id=move || navigation.inspected_node()
+            hidden=move || navigation.inspected_node().is_none()
+            class:simulated=shown.capabilities.time
+            class:replay=is_replay
+            data-step=move || step.get().map(|step| format!("{step:?}"))
+            on:keydown=on_escape(close)
+        >
             <div class="head">
                 <h2 id="inside-title" tabindex="-1">
                     {move || navigation.inspected_node().map(|id| format!("Inside node {}", name(id)))}
                     <span class="warn">{move || is_replay().then_some(" (replay)")}</span>
                 </h2>
-                <p class="hint wide" hidden=move || is_past.get() || !shown.is_sampled()>"Busy: memory was read after the disk"</p>
+                <p class="hint wide" hidden=move || is_past.get() || !shown.is_sampled()>
+                    "Busy: memory was read after the disk"
+                </p>
                 <ActionMessage action hook="inside-told" />
                 {move || navigation.inspected_node().map(|id| view! { <InsideVerbs node=controls.node(id) action /> })}
-                <button class="quiet" type="button" aria-label="Close" data-testid="inside-close" on:click=move |_| close()>"×"</button>
+                <button
+                    class="quiet"
+                    type="button"
+                    aria-label="Close"
+                    data-testid="inside-close"
+                    on:click=move |_| close()
+                >
+                    "×"
+                </button>
             </div>
-            <div class="bands" style=("--columns", move || axis.get().columns().to_string())
-                class:has-earlier={move || axis.get().from > 1} class:has-later=move || axis.with(|axis| axis.to < axis.last)>
+            <div
+                class="bands"
+                style=("--columns", move || axis.get().columns().to_string())
+                class:has-earlier={move || axis.get().from > 1}
+                class:has-later=move || axis.with(|axis| axis.to < axis.last)
+            >
                 <Indices picture position />
                 {dead_leader}
-                <Memory picture absence=no_memory is_unknown=Signal::derive(move || is_past.get() && node.read().as_ref().and_then(|node| shown.data(node)).is_none()) />
-                <div class="arrows" data-testid="arrows">{move || row(arrows.get())}</div>
+                <Memory
+                    picture
+                    absence=no_memory
+                    is_unknown=Signal::derive(move || {
+                        is_past.get() && node.read().as_ref().and_then(|node| shown.data(node)).is_none()
+                    })
+                />
+                <div class="arrows" data-testid="arrows">
+                    {move || row(arrows.get())}
+                </div>
                 <Disk picture position place absence=no_records is_past old_epoch records ruler />
             </div>
             <Recovery reading position />
@@ -305,11 +342,27 @@ fn Indices(picture: Memo<Picture>, position: Position) -> impl IntoView {
     view! {
         <div class="line axis">
             <span class="name">
-                <button class="quiet" type="button" aria-label="Earlier indices" data-testid="earlier-indices" on:click=earlier
-                    aria-disabled=move || (axis.get().from <= 1).then_some("true")>"‹"</button>
+                <button
+                    class="quiet"
+                    type="button"
+                    aria-label="Earlier indices"
+                    data-testid="earlier-indices"
+                    on:click=earlier
+                    aria-disabled=move || (axis.get().from <= 1).then_some("true")
+                >
+                    "‹"
+                </button>
                 <span class="wide">"index"</span>
-                <button class="quiet" type="button" aria-label="Later indices" data-testid="later-indices" on:click=later
-                    aria-disabled=move || axis.with(|axis| axis.last <= axis.to).then_some("true")>"›"</button>
+                <button
+                    class="quiet"
+                    type="button"
+                    aria-label="Later indices"
+                    data-testid="later-indices"
+                    on:click=later
+                    aria-disabled=move || axis.with(|axis| axis.last <= axis.to).then_some("true")
+                >
+                    "›"
+                </button>
             </span>
             {number_titles()}
             {indices}

@@ -19,16 +19,37 @@ pub fn Recovery(reading: Memo<Reading>, position: Position) -> impl IntoView {
     let button = move |(number, step): (u32, Step)| {
         let is_chosen = move || position.step.get() == Some(step);
         view! {
-            <button type="button" data-testid=format!("recovery-{number}") aria-pressed=move || is_chosen().to_string()
-                on:click=move |_| position.show_step(Some(step))>
-                <b>{number}</b>" "<span class:wide=move || !is_chosen()>{step.title()}</span>
+            <button
+                type="button"
+                data-testid=format!("recovery-{number}")
+                aria-pressed=move || is_chosen().to_string()
+                on:click=move |_| position.show_step(Some(step))
+            >
+                <b>{number}</b>
+                " "
+                <span class:wide=move || !is_chosen()>{step.title()}</span>
             </button>
         }
     };
     view! {
-        <div class="recovery" role="group" aria-labelledby="recovery-title" data-testid="recovery" hidden=move || !has_start()>
-            <div class="title"><h3 id="recovery-title">"Recovery"</h3>{(1..).zip(Step::ALL).map(button).collect_view()}</div>
-            <p role="status" data-testid="recovery-text">{move || words.get().unwrap_or("The node has restarted. Press a step to see how it refilled its memory.".to_owned())}</p>
+        <div
+            class="recovery"
+            role="group"
+            aria-labelledby="recovery-title"
+            data-testid="recovery"
+            hidden=move || !has_start()
+        >
+            <div class="title">
+                <h3 id="recovery-title">"Recovery"</h3>
+                {(1..).zip(Step::ALL).map(button).collect_view()}
+            </div>
+            <p role="status" data-testid="recovery-text">
+                {move || {
+                    words
+                        .get()
+                        .unwrap_or("The node has restarted. Press a step to see how it refilled its memory.".to_owned())
+                }}
+            </p>
         </div>
     }
 }

@@ -18,12 +18,21 @@ pub fn columns((first, last): (u64, u64)) -> String {
 }
 
 pub fn number_titles() -> impl IntoView {
-    view! { <span class="number term">"term"</span><span class="number vote">"vote"</span><span class="number commit">"commit"</span> }
+    view! {
+        <span class="number term">"term"</span>
+        <span class="number vote">"vote"</span>
+        <span class="number commit">"commit"</span>
+    }
 }
 
 pub fn row(row: Row) -> AnyView {
     let number = |(name, text, is_new): (&'static str, String, bool)| {
-        view! { <span class=format!("number {name}") class:new=is_new><span class="unseen">{name}" "</span>{text}</span> }
+        view! {
+            <span class=format!("number {name}") class:new=is_new>
+                <span class="unseen">{name}" "</span>
+                {text}
+            </span>
+        }
     };
     let numbers = row.numbers().into_iter().map(number).collect_view();
     view! {
@@ -40,7 +49,12 @@ fn cell(cell: Cell) -> AnyView {
     let Some(index) = cell.index else {
         let title = (cell.class == "outside")
             .then_some("Entries out of view. The arrows beside the indices lead to them");
-        return view! { <span class=format!("note {}", cell.class) style:grid-column=place title=title><span>{cell.text}</span></span> }.into_any();
+        return view! {
+            <span class=format!("note {}", cell.class) style:grid-column=place title=title>
+                <span>{cell.text}</span>
+            </span>
+        }
+        .into_any();
     };
     let state = match cell.class {
         "open" => "not known to be committed",
@@ -68,20 +82,40 @@ fn cell(cell: Cell) -> AnyView {
             key: Some(key),
             value: Some(value),
             ..
-        } => view! { <span class="key">{data(&key)}</span><span>" = "{data(&value)}</span> }
-            .into_any(),
+        } => view! {
+            <span class="key">{data(&key)}</span>
+            <span>" = "{data(&value)}</span>
+        }
+        .into_any(),
         Entry { text, .. } if text.is_empty() => "…".into_any(),
         Entry { text, .. } => view! { <span>{data(&text)}</span> }.into_any(),
     };
-    view! { <b class=class style:grid-column=place data-index=index title=title><span class="unseen">{about}</span><span class="command" translate="no">{text}</span></b> }.into_any()
+    view! {
+        <b class=class style:grid-column=place data-index=index title=title>
+            <span class="unseen">{about}</span>
+            <span class="command" translate="no">
+                {text}
+            </span>
+        </b>
+    }
+    .into_any()
 }
 
 pub fn pair(pair: &Pair, source: Option<Source>) -> AnyView {
     view! {
-        <span class="pair" data-source=source.map(|source| format!("{source:?}")) title=isolated(&format!("{} = {}", pair.key, pair.value))>
-            <code translate="no"><span class="key">{data(&pair.key)}</span>" = "<span>{data(&pair.value)}</span></code>
+        <span
+            class="pair"
+            data-source=source.map(|source| format!("{source:?}"))
+            title=isolated(&format!("{} = {}", pair.key, pair.value))
+        >
+            <code translate="no">
+                <span class="key">{data(&pair.key)}</span>
+                " = "
+                <span>{data(&pair.value)}</span>
+            </code>
             {(pair.bytes > LONG_BYTES).then(|| view! { <small>{bytes(pair.bytes)}</small> })}
             {source.map(|source| view! { <small class="source">{source.words()}</small> })}
         </span>
-    }.into_any()
+    }
+    .into_any()
 }

@@ -49,17 +49,33 @@ pub fn Choosers(
     view! {
         <div class="choosers">
             <form on:submit=go autocomplete="off">
-                <input class="data few" inputmode="numeric" data-testid="logs-index"
-                    aria-label="Go to index" placeholder="index" bind:value=typed />
-                <button type="submit" data-testid="logs-go">"Go"</button>
+                <input
+                    class="data few"
+                    inputmode="numeric"
+                    data-testid="logs-index"
+                    aria-label="Go to index"
+                    placeholder="index"
+                    bind:value=typed
+                />
+                <button type="submit" data-testid="logs-go">
+                    "Go"
+                </button>
             </form>
-            <button type="button" data-testid="logs-follow" on:click=follow
+            <button
+                type="button"
+                data-testid="logs-follow"
+                on:click=follow
                 aria-pressed=move || follows.get().to_string()
-                title="Follows the newest entries. Press again to stop">
+                title="Follows the newest entries. Press again to stop"
+            >
                 "Newest"
             </button>
-            <select data-testid="logs-window" aria-label="Entries in view" on:change=choose
-                prop:value=move || if all.get() { "all" } else { "tail" }>
+            <select
+                data-testid="logs-window"
+                aria-label="Entries in view"
+                on:change=choose
+                prop:value=move || if all.get() { "all" } else { "tail" }
+            >
                 <option value="tail">"zoomed in"</option>
                 <option value="all">"whole log"</option>
             </select>

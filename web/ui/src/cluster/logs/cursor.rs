@@ -178,16 +178,32 @@ pub fn Cursor(shown: Shown, scroll: Scroll, selection: EntrySelection) -> impl I
         Some((format!("{left:.3}%"), format!("{width:.3}%")))
     });
     view! {
-        <div class="entries" id=CURSOR role="slider" tabindex="0" aria-label="Entry of the log"
-            data-testid="log-cursor" node_ref=slider use:own_swipes
-            aria-valuemin=first aria-valuemax=last aria-valuenow=now aria-valuetext=text
+        <div
+            class="entries"
+            id=CURSOR
+            role="slider"
+            tabindex="0"
+            aria-label="Entry of the log"
+            data-testid="log-cursor"
+            node_ref=slider
+            use:own_swipes
+            aria-valuemin=first
+            aria-valuemax=last
+            aria-valuenow=now
+            aria-valuetext=text
             title=move || pointed.get().map(|index| shown.logs(|status| column_words(&status.nodes, index)))
-            on:pointerdown=press on:pointermove=point on:click=click
-            on:pointerup=move |event| pinch.release(&event) on:pointercancel=move |event| pinch.release(&event)
-            on:pointerleave=move |_| pointed.set(None) on:wheel=wheel on:keydown=keys>
-            {move || place.get().map(|(left, width)| view! {
-                <i class="chosen" style:left=left style:width=width></i>
-            })}
+            on:pointerdown=press
+            on:pointermove=point
+            on:click=click
+            on:pointerup=move |event| pinch.release(&event)
+            on:pointercancel=move |event| pinch.release(&event)
+            on:pointerleave=move |_| pointed.set(None)
+            on:wheel=wheel
+            on:keydown=keys
+        >
+            {move || {
+                place.get().map(|(left, width)| view! { <i class="chosen" style:left=left style:width=width></i> })
+            }}
         </div>
     }
 }

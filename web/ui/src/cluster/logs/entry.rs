@@ -33,9 +33,11 @@ pub fn Entry(shown: Shown, selection: EntrySelection) -> impl IntoView {
     });
     let explanation = move || {
         let kind = bookkeeping.get()?;
-        Some(
-            view! { <p class="purpose" data-testid="entry-purpose" data-claims=format!("{kind:?}")>{kind.explanation()}</p> },
-        )
+        Some(view! {
+            <p class="purpose" data-testid="entry-purpose" data-claims=format!("{kind:?}")>
+                {kind.explanation()}
+            </p>
+        })
     };
     let contents = move || {
         let index = index.get()?;
@@ -54,21 +56,46 @@ pub fn Entry(shown: Shown, selection: EntrySelection) -> impl IntoView {
         )
     };
     view! {
-        <div class="entry" data-testid="entry" data-index=index hidden=move || index.get().is_none() on:keydown=on_escape(move || selection.close())>
+        <div
+            class="entry"
+            data-testid="entry"
+            data-index=index
+            hidden=move || index.get().is_none()
+            on:keydown=on_escape(move || selection.close())
+        >
             <div class="head">
                 <h2>{title}</h2>
                 <div class="acts">
-                    <button type="button" data-testid="entry-before" aria-label="Previous entry"
-                        on:click=move |_| step(-1)>"‹"</button>
-                    <button type="button" data-testid="entry-after" aria-label="Next entry"
-                        on:click=move |_| step(1)>"›"</button>
-                    <button type="button" data-testid="entry-close"
-                        on:click=move |_| selection.close()>"Close"</button>
+                    <button
+                        type="button"
+                        data-testid="entry-before"
+                        aria-label="Previous entry"
+                        on:click=move |_| step(-1)
+                    >
+                        "‹"
+                    </button>
+                    <button type="button" data-testid="entry-after" aria-label="Next entry" on:click=move |_| step(1)>
+                        "›"
+                    </button>
+                    <button type="button" data-testid="entry-close" on:click=move |_| selection.close()>
+                        "Close"
+                    </button>
                 </div>
             </div>
-            <div class="scroll" role="region" tabindex="0" aria-label="The entry on each node" data-testid="entry-is"
-                data-claims=move || format!("answers={}", answers.read().is_some())>{explanation}{contents}</div>
-            <Show when=move || !shown.is_past()><ActionMessage action=selection.action hook="entry-told" /></Show>
+            <div
+                class="scroll"
+                role="region"
+                tabindex="0"
+                aria-label="The entry on each node"
+                data-testid="entry-is"
+                data-claims=move || format!("answers={}", answers.read().is_some())
+            >
+                {explanation}
+                {contents}
+            </div>
+            <Show when=move || !shown.is_past()>
+                <ActionMessage action=selection.action hook="entry-told" />
+            </Show>
         </div>
     }
 }

@@ -33,14 +33,20 @@ pub fn Indices(
                 return None;
             }
             free_from = middle + label;
-            Some(
-                view! { <span class:named=named == Some(index) style:left=format!("{middle:.3}%")>{grouped(index)}</span> },
-            )
+            Some(view! {
+                <span class:named=named == Some(index) style:left=format!("{middle:.3}%")>
+                    {grouped(index)}
+                </span>
+            })
         };
         (window.from.saturating_add(every as u64 / 2)..=window.to.min(last))
             .step_by(every.max(1))
             .filter_map(index)
             .collect_view()
     };
-    view! { <div class="indices" aria-hidden="true" data-testid="logs-indices">{indices}</div> }
+    view! {
+        <div class="indices" aria-hidden="true" data-testid="logs-indices">
+            {indices}
+        </div>
+    }
 }

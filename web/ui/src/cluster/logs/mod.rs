@@ -91,9 +91,15 @@ pub fn Logs(
         } else {
             "named-entry"
         };
-        Some(
-            view! { <i class=name data-testid=name data-index=named style:left=format!("{left:.3}%") style:width=format!("{width:.3}%")></i> },
-        )
+        Some(view! {
+            <i
+                class=name
+                data-testid=name
+                data-index=named
+                style:left=format!("{left:.3}%")
+                style:width=format!("{width:.3}%")
+            ></i>
+        })
     };
     // Only figures of the paper have labels.
     let is_figure = move || !labels.read().is_empty() && !details.get();
@@ -125,25 +131,50 @@ pub fn Logs(
         <section class="logs" aria-labelledby="logs-title" node_ref=panel>
             <div class="head">
                 <h2 id="logs-title">"Logs"</h2>
-                <p class="subtitle">{move || if is_figure() { "the term of each entry" } else { "each node's list of writes" }}</p>
+                <p class="subtitle">
+                    {move || if is_figure() { "the term of each entry" } else { "each node's list of writes" }}
+                </p>
                 <Tally shown />
                 <ActionMessage action hook="logs-told" />
                 <Later>
-                    <p class="hint" data-testid="logs-note" hidden=move || !shown.is_sampled()>"Busy: the rows are from different moments"</p>
+                    <p class="hint" data-testid="logs-note" hidden=move || !shown.is_sampled()>
+                        "Busy: the rows are from different moments"
+                    </p>
                 </Later>
                 <div class="choosers" id=LOGS_DETAILS hidden=move || !details.get()>
                     <p class="legend">
-                        <span title="The node has applied its log up to here"><i class="sample mark"></i>"applied"</span>
-                        <span title="matchIndex: the leader knows that this log matches up to here"><i class="sample match"></i>"match"</span>
-                        <span title="nextIndex: the next entry that the leader sends"><i class="sample next"></i>"next"</span>
-                        <span title="Visible indices" data-testid="logs-range">{ends}</span>
+                        <span title="The node has applied its log up to here">
+                            <i class="sample mark"></i>
+                            "applied"
+                        </span>
+                        <span title="matchIndex: the leader knows that this log matches up to here">
+                            <i class="sample match"></i>
+                            "match"
+                        </span>
+                        <span title="nextIndex: the next entry that the leader sends">
+                            <i class="sample next"></i>
+                            "next"
+                        </span>
+                        <span title="Visible indices" data-testid="logs-range">
+                            {ends}
+                        </span>
                     </p>
-                    <Later or=details><Choosers shown scroll selection action /></Later>
+                    <Later or=details>
+                        <Choosers shown scroll selection action />
+                    </Later>
                 </div>
                 {children()}
             </div>
-            <div class="scroller" class:detailed=details class:one-term=hides_terms class:only-terms=is_figure on:wheel=wheel>
-                <div class="columns" node_ref=track><Indices scroll size named /></div>
+            <div
+                class="scroller"
+                class:detailed=details
+                class:one-term=hides_terms
+                class:only-terms=is_figure
+                on:wheel=wheel
+            >
+                <div class="columns" node_ref=track>
+                    <Indices scroll size named />
+                </div>
                 <div class="rows">
                     <ol data-testid="logs">
                         <For each=move || ids.get() key=|id| *id let:id>
@@ -151,7 +182,9 @@ pub fn Logs(
                         </For>
                     </ol>
                     <div class="outline">{outline}</div>
-                    <Later><Cursor shown scroll selection /></Later>
+                    <Later>
+                        <Cursor shown scroll selection />
+                    </Later>
                 </div>
                 <Overview scroll />
             </div>

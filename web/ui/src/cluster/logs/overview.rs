@@ -59,10 +59,24 @@ pub fn Overview(scroll: Scroll) -> impl IntoView {
         format!("Entries {first} to {last}. Drag to scroll")
     };
     view! {
-        <div class="overview" aria-hidden="true" data-testid="logs-overview" node_ref=track use:own_swipes
-            title=title on:pointerdown=press on:pointermove=drag on:pointerup=release
-            on:pointercancel=release>
-            <i class="thumb" class:whole={move || thumb.get().1 >= 1.0} style=("--gone", gone) style=("--part", part)></i>
+        <div
+            class="overview"
+            aria-hidden="true"
+            data-testid="logs-overview"
+            node_ref=track
+            use:own_swipes
+            title=title
+            on:pointerdown=press
+            on:pointermove=drag
+            on:pointerup=release
+            on:pointercancel=release
+        >
+            <i
+                class="thumb"
+                class:whole={move || thumb.get().1 >= 1.0}
+                style=("--gone", gone)
+                style=("--part", part)
+            ></i>
         </div>
     }
 }

@@ -82,9 +82,14 @@ pub fn Row(
     let decided = move || {
         let index = deciding_index(&marked.of(id)?)?;
         let (left, width) = columns.get().place(index, index)?;
-        Some(
-            view! { <span class="decided" data-index=index style:left=format!("{left:.3}%") style:width=format!("{width:.3}%")></span> },
-        )
+        Some(view! {
+            <span
+                class="decided"
+                data-index=index
+                style:left=format!("{left:.3}%")
+                style:width=format!("{width:.3}%")
+            ></span>
+        })
     };
     let remark = move || {
         let (node, window) = (node.read(), window.get());
@@ -99,7 +104,11 @@ pub fn Row(
             (false, false) => return None,
         };
         let (left, _) = columns.get().place(next, window.to.max(next))?;
-        Some(view! { <span class="unread more" style:left=format!("{left:.3}%")>{words}</span> })
+        Some(view! {
+            <span class="unread more" style:left=format!("{left:.3}%")>
+                {words}
+            </span>
+        })
     };
     let gone = move || node.with(|n| matches!(n.state, State::Stopped | State::Failed));
     // An empty row would say that its entries are gone.
@@ -121,12 +130,18 @@ pub fn Row(
     };
     view! {
         <li class:gone=gone data-node=id data-testid=format!("log-{id}") data-claims=move || node.with(claims)>
-            <span class="name"><span class={if id < 100 { "noun" } else { "unseen" }}>"node "</span>{short_id(id)}<span>{label}</span></span>
+            <span class="name">
+                <span class={if id < 100 { "noun" } else { "unseen" }}>"node "</span>
+                {short_id(id)}
+                <span>{label}</span>
+            </span>
             <div class="track" aria-hidden="true" translate="no">
                 {move || draw_all(parts.get(), &shown.term_colours.read())}
                 {move || is_unknown.get().then(|| view! { <span class="unread">{why_unknown}</span> })}
                 {move || node.with(damage_words).map(|words| view! { <span class="unread damaged">{words}</span> })}
-                {remark} {decided} {applied}
+                {remark}
+                {decided}
+                {applied}
                 {matched}
                 {next}
             </div>
@@ -200,10 +215,18 @@ fn draw(
             let end = format!("up to {}", grouped(index));
             let covered = format!("{:.3}%", (kept.end - kept.start).max(0.0));
             return view! {
-                <b class={if index > 1 { "log-entry folded" } else { "log-entry folded minor" }} title=format!("Snapshot {end}") style:left=left style:width=width style:padding-right=covered>
-                    <span>"snapshot"</span><span>{end.clone()}</span>
+                <b
+                    class={if index > 1 { "log-entry folded" } else { "log-entry folded minor" }}
+                    title=format!("Snapshot {end}")
+                    style:left=left
+                    style:width=width
+                    style:padding-right=covered
+                >
+                    <span>"snapshot"</span>
+                    <span>{end.clone()}</span>
                 </b>
-            }.into_any();
+            }
+            .into_any();
         }
         SegmentKind::Committed { term } if is_kept => (
             term,
@@ -221,18 +244,32 @@ fn draw(
         ))
     );
     view! {
-    <b class=format!("log-entry {class}{classes} term-{}", colours.of(term)) title=title style:left=left style:width=width>
-        {command.map(command_text)}
-        <i><span>"t"</span>{term}</i>
-    </b>
-}.into_any()
+        <b
+            class=format!("log-entry {class}{classes} term-{}", colours.of(term))
+            title=title
+            style:left=left
+            style:width=width
+        >
+            {command.map(command_text)}
+            <i>
+                <span>"t"</span>
+                {term}
+            </i>
+        </b>
+    }
+    .into_any()
 }
 
 /// The key is an element of its own, because it gives way before the value does.
 pub fn command_text(command: Command) -> impl IntoView {
     let text = cell_text(command);
     let (key, rest) = text.split_at(text.find(" = ").unwrap_or(0));
-    view! { <span class="command"><span class="key">{isolated(key)}</span><span>{isolated(rest)}</span></span> }
+    view! {
+        <span class="command">
+            <span class="key">{isolated(key)}</span>
+            <span>{isolated(rest)}</span>
+        </span>
+    }
 }
 
 fn claims(node: &NodeStatus) -> Option<String> {

@@ -57,15 +57,24 @@ pub fn Archive(
                 SNAPSHOT_LETTERS_MIN.max((size.get().0 / SNAPSHOT_LETTER_WIDTH) as usize),
             )
         });
-        Some(
-            view! { <b class=if is_empty { "none" } else { "data" } translate="no">{isolated(&text)}</b><small>{format!("up to index {}", grouped(row.index))}</small> },
-        )
+        Some(view! {
+            <b class=if is_empty { "none" } else { "data" } translate="no">
+                {isolated(&text)}
+            </b>
+            <small>{format!("up to index {}", grouped(row.index))}</small>
+        })
     };
     let cell = move |entry: Option<&Entry>| {
         match entry {
         Some(entry) => view! {
-            <b class=format!("log-entry committed term-{}", shown.term_colours.read().of(entry.term)) class:minor=entry.key.is_none() translate="no"
-                title=format!("Entry {} of term {}", entry.index, entry.term)>{data(&entry.text)}</b>
+            <b
+                class=format!("log-entry committed term-{}", shown.term_colours.read().of(entry.term))
+                class:minor=entry.key.is_none()
+                translate="no"
+                title=format!("Entry {} of term {}", entry.index, entry.term)
+            >
+                {data(&entry.text)}
+            </b>
         }.into_any(),
         None => view! { <b class="log-entry bad">"damaged"</b> }.into_any(),
     }
@@ -73,26 +82,53 @@ pub fn Archive(
     let wal = move || {
         let rows = shown.archive_rows()?;
         let (entries, has_more) = last_entries(&rows, (size.get().0 / WAL_LETTER_WIDTH) as usize);
-        Some(view! { {has_more.then_some("…")}{entries.into_iter().map(cell).collect_view()} })
+        Some(view! {
+            {has_more.then_some("…")}
+            {entries.into_iter().map(cell).collect_view()}
+        })
     };
     view! {
-        {move || restore.get().filter(|restore| restore.step < RestoreStep::Start).map(|restore| view! { <NewNodes shown restore /> })}
-        <section class="card archive" class:fails=move || state.get().is_some_and(|state| state != ArchiveState::Complete) aria-labelledby="archive-title"
-            data-testid="archive" data-claims=move || format!("{:?} step={:?}", state.get().unwrap_or_default(), step())>
+        {move || {
+            restore
+                .get()
+                .filter(|restore| restore.step < RestoreStep::Start)
+                .map(|restore| view! { <NewNodes shown restore /> })
+        }}
+        <section
+            class="card archive"
+            class:fails=move || state.get().is_some_and(|state| state != ArchiveState::Complete)
+            aria-labelledby="archive-title"
+            data-testid="archive"
+            data-claims=move || format!("{:?} step={:?}", state.get().unwrap_or_default(), step())
+        >
             <div class="head">
                 <h3 id="archive-title">"Archive"</h3>
                 <p>{words}</p>
                 <div class="acts" class:idle=move || shown.is_past()>
                     <WipeDisksButton controls action />
                     <BreakButton controls action hook="break-archive" />
-                    <button class="opens-form" type="button" data-testid=Control::ArchiveButton.test_id() aria-haspopup="dialog"
-                        aria-expanded=move || navigation.is_open(Menu::Archive).to_string() on:click=move |_| navigation.toggle_menu(Menu::Archive)>"Look inside"</button>
+                    <button
+                        class="opens-form"
+                        type="button"
+                        data-testid=Control::ArchiveButton.test_id()
+                        aria-haspopup="dialog"
+                        aria-expanded=move || navigation.is_open(Menu::Archive).to_string()
+                        on:click=move |_| navigation.toggle_menu(Menu::Archive)
+                    >
+                        "Look inside"
+                    </button>
                 </div>
             </div>
             <span class="label">"Snapshot"</span>
-            <p class="snapshot" class:used=move || step() == Some(RestoreStep::Snapshot) data-testid="archive-snapshot">{snapshot}</p>
-            <span class="label" title="Write-ahead log: the entries after the snapshot">"WAL"</span>
-            <p class="wal" class:used=move || step() == Some(RestoreStep::Wal) data-testid="archive-wal">{wal}</p>
+            <p class="snapshot" class:used=move || step() == Some(RestoreStep::Snapshot) data-testid="archive-snapshot">
+                {snapshot}
+            </p>
+            <span class="label" title="Write-ahead log: the entries after the snapshot">
+                "WAL"
+            </span>
+            <p class="wal" class:used=move || step() == Some(RestoreStep::Wal) data-testid="archive-wal">
+                {wal}
+            </p>
         </section>
     }
 }
@@ -103,7 +139,12 @@ fn NewNodes(shown: Shown, restore: RestoreStatus) -> impl IntoView {
     let card = |id, class: &'static str, word: &'static str, below: String, pairs: String| {
         view! {
             <li class=format!("card {class}") data-testid=format!("restore-node-{id}")>
-                <i>{short_id(id)}</i><b>{word}</b><small>{below}</small><p class="data" translate="no">{isolated(&pairs)}</p>
+                <i>{short_id(id)}</i>
+                <b>{word}</b>
+                <small>{below}</small>
+                <p class="data" translate="no">
+                    {isolated(&pairs)}
+                </p>
             </li>
         }
     };
@@ -133,7 +174,10 @@ fn NewNodes(shown: Shown, restore: RestoreStatus) -> impl IntoView {
     };
     let steps = STEPS.map(|(step, words)| view! { <li aria-current=(step == restore.step).then_some("step")>{words}</li> });
     view! {
-        <div class="restoring" style=("--source", if restore.step == RestoreStep::Wal { "'↑ WAL'" } else { "'↑ snapshot'" })>
+        <div
+            class="restoring"
+            style=("--source", if restore.step == RestoreStep::Wal { "'↑ WAL'" } else { "'↑ snapshot'" })
+        >
             <ol>{steps}</ol>
             <ul>{move || shown.members.get().into_iter().map(old).collect_view()}</ul>
             <ul>{restore.nodes.iter().map(new).collect_view()}</ul>

@@ -83,25 +83,55 @@ pub fn NodeButtons(
         let (is_tab_closed, is_wiped) = (Memo::new(move |_| shown.home(id).is_closed()), Memo::new(move |_| shown.is_wiped(id)));
         let (strip, below) = ring.with_value(|ring| (ring.card.strip, ring.height - body.bottom));
         view! {
-            <div class:open=is_open data-node=id style:left=rem(body.left) style:top=rem(body.top)
-                style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top)
-                style=("--strip", rem(strip)) style=("--below", rem(below)) style=("--buttons", rem(room_for_buttons))
-                on:pointerdown=grab on:pointermove=move |event| drag.follow(&event) on:pointerup=release on:pointercancel=move |_| drag.end()>
-                <button class="bare" type="button" aria-label=move || words(switches()) aria-haspopup=move || (!switches()).then_some("dialog")
+            <div
+                class:open=is_open
+                data-node=id
+                style:left=rem(body.left)
+                style:top=rem(body.top)
+                style:width=rem(body.right - body.left)
+                style:height=rem(body.bottom - body.top)
+                style=("--strip", rem(strip))
+                style=("--below", rem(below))
+                style=("--buttons", rem(room_for_buttons))
+                on:pointerdown=grab
+                on:pointermove=move |event| drag.follow(&event)
+                on:pointerup=release
+                on:pointercancel=move |_| drag.end()
+            >
+                <button
+                    class="bare"
+                    type="button"
+                    aria-label=move || words(switches())
+                    aria-haspopup=move || (!switches()).then_some("dialog")
                     aria-expanded=move || navigation.is_open(Menu::Node(id)).to_string()
-                    hidden=move || shown.viewing.get() && !switches() data-node=id data-testid=Control::NodeCard(id).test_id()
-                    class:dragged=move || drag.offset().is_some() style:translate=move || drag.offset()
+                    hidden=move || shown.viewing.get() && !switches()
+                    data-node=id
+                    data-testid=Control::NodeCard(id).test_id()
+                    class:dragged=move || drag.offset().is_some()
+                    style:translate=move || drag.offset()
                     data-drop=move || target().map(|(_, change)| drop_label(&change))
-                    on:click=move |event| press(event, untrack(switches))></button>
-                {(strip > 0.0).then(|| view! {
-                    <button class="bare look" type="button" aria-label=move || words(!is_open()) aria-describedby=format!("map-data-{id}")
-                        data-testid=Control::LookInside(id).test_id() on:click=move |event| press(event, !untrack(is_open))></button>
-                })}
+                    on:click=move |event| press(event, untrack(switches))
+                ></button>
+                {(strip > 0.0)
+                    .then(|| {
+                        view! {
+                            <button
+                                class="bare look"
+                                type="button"
+                                aria-label=move || words(!is_open())
+                                aria-describedby=format!("map-data-{id}")
+                                data-testid=Control::LookInside(id).test_id()
+                                on:click=move |event| press(event, !untrack(is_open))
+                            ></button>
+                        }
+                    })}
                 {(room_for_buttons > 0.0).then(|| view! { <CardButtons controls id action is_tab_closed is_wiped /> })}
             </div>
         }
     });
     view! {
-        <div class="node-buttons" class:past=move || shown.is_past()>{buttons.collect_view()}</div>
+        <div class="node-buttons" class:past=move || shown.is_past()>
+            {buttons.collect_view()}
+        </div>
     }
 }

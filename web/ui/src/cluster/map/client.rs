@@ -46,11 +46,25 @@ pub fn ClientLabel(request: Memo<Option<Request>>) -> impl IntoView {
             .map(|request| format!("{:?} node={}", request.outcome, request.node))
     };
     view! {
-        <p class="card map-client" data-testid="client" data-claims=claims title="Cut links don't affect the client: it reaches every node that runs">
+        <p
+            class="card map-client"
+            data-testid="client"
+            data-claims=claims
+            title="Cut links don't affect the client: it reaches every node that runs"
+        >
             <b>"client"</b>
-            {move || request.get().map(|Request { text, outcome, .. }| view! {
-                <span class="data" translate="no">{text}</span><b class=outcome.look().1>{outcome.look().0}</b>
-            })}
+            {move || {
+                request
+                    .get()
+                    .map(|Request { text, outcome, .. }| {
+                        view! {
+                            <span class="data" translate="no">
+                                {text}
+                            </span>
+                            <b class=outcome.look().1>{outcome.look().0}</b>
+                        }
+                    })
+            }}
         </p>
     }
 }

@@ -10,9 +10,20 @@ use view_model::paper::figure2::{self, Field};
 use view_model::text::bidi::isolated;
 
 fn field_list(fields: Vec<Field>, deciding: &str) -> impl IntoView + use<> {
-    let row = |(name, value): Field| view! { <div class:bad=name == deciding><dt>{name}</dt><dd>{isolated(&value)}</dd></div> };
+    let row = |(name, value): Field| {
+        view! {
+            <div class:bad=name == deciding>
+                <dt>{name}</dt>
+                <dd>{isolated(&value)}</dd>
+            </div>
+        }
+    };
     let rows = fields.into_iter().map(row).collect_view();
-    view! { <dl class="figure-2" translate="no" data-testid="fields">{rows}</dl> }
+    view! {
+        <dl class="figure-2" translate="no" data-testid="fields">
+            {rows}
+        </dl>
+    }
 }
 
 /// A click on a field that differs from the paper's says how.
@@ -41,16 +52,34 @@ pub fn NodeFields(fields: Memo<Vec<Field>>) -> impl IntoView {
         };
         let term = match figure2::field_remark(name) {
             Some(_) => view! {
-                <button class="bare defined" type="button" data-testid=format!("field-{name}") title="Differs from the paper"
-                    aria-expanded=move || (opened.get() == name).to_string() on:click=toggle>{name}</button>
-            }.into_any(),
+                <button
+                    class="bare defined"
+                    type="button"
+                    data-testid=format!("field-{name}")
+                    title="Differs from the paper"
+                    aria-expanded=move || (opened.get() == name).to_string()
+                    on:click=toggle
+                >
+                    {name}
+                </button>
+            }
+            .into_any(),
             None => name.into_any(),
         };
-        view! { <div><dt>{term}</dt><dd>{value}</dd></div> }
+        view! {
+            <div>
+                <dt>{term}</dt>
+                <dd>{value}</dd>
+            </div>
+        }
     };
     view! {
-        <dl class="figure-2" translate="no" data-testid="fields"><For each=names key=|name| *name children=row /></dl>
-        <p class="hint" role="status" data-testid="field-remark" node_ref=remark>{move || figure2::field_remark(opened.get())}</p>
+        <dl class="figure-2" translate="no" data-testid="fields">
+            <For each=names key=|name| *name children=row />
+        </dl>
+        <p class="hint" role="status" data-testid="field-remark" node_ref=remark>
+            {move || figure2::field_remark(opened.get())}
+        </p>
     }
 }
 
@@ -112,14 +141,23 @@ pub fn MessageFields(
                 format!("Node {node} {verb}s: ")
             };
             view! {
-                <p data-testid="reason" data-claims=format!("{refused:?}")><b>{verdict}</b>{refusal::reason(node, &refused)}"."</p>
+                <p data-testid="reason" data-claims=format!("{refused:?}")>
+                    <b>{verdict}</b>
+                    {refusal::reason(node, &refused)}
+                    "."
+                </p>
                 <p class="hint">{refusal::source(&refused)}</p>
             }
         })
     };
     view! {
-        <p class="hint" hidden=is_coming>{way}</p>
-        {move || field_list(figure2::message_fields(&message, entry), refused.get().as_ref().map_or("", figure2::deciding_field))}
+        <p class="hint" hidden=is_coming>
+            {way}
+        </p>
+        {move || field_list(
+            figure2::message_fields(&message, entry),
+            refused.get().as_ref().map_or("", figure2::deciding_field),
+        )}
         {reason}
         <p class="hint">{remark}</p>
     }

@@ -77,11 +77,24 @@ pub fn Frames(
             (home.is_here && !is_alone).then_some(" (this)")
         };
         view! {
-            <div class="frame" class:closed=home.is_closed() class:whole=has_all class:continued=is_continued data-testid=format!("frame-{first}")
-                style:left=rem(area.left) style:top=rem(area.top) style:width=rem(area.right - area.left) style:height=rem(area.bottom - area.top)>
+            <div
+                class="frame"
+                class:closed=home.is_closed()
+                class:whole=has_all
+                class:continued=is_continued
+                data-testid=format!("frame-{first}")
+                style:left=rem(area.left)
+                style:top=rem(area.top)
+                style:width=rem(area.right - area.left)
+                style:height=rem(area.bottom - area.top)
+            >
                 <p class="tab" translate="no">
                     <span>{name.clone()}<span class="state">{state}</span></span>
-                    {move || window.get().map(|id| view! { <ShowWindow controls id action hook="frame-window" label="Show" /> })}
+                    {move || {
+                        window
+                            .get()
+                            .map(|id| view! { <ShowWindow controls id action hook="frame-window" label="Show" /> })
+                    }}
                     {can_close.then(|| view! { <CloseTab controls id=first name action viewing=shown.viewing /> })}
                 </p>
             </div>

@@ -27,10 +27,22 @@ pub fn Heartbeats(shown: Shown, ring: StoredValue<Ring>) -> impl IntoView {
         let drained = (full - left(election)).min(0.5);
         let role = untrack(|| shown.status(|status| status.node(to).map(|node| node.role)));
         Some(view! {
-            <b data-from=from data-to=to style=("--x0", rem(way.from.x)) style=("--y0", rem(way.from.y))
-                style=("--x1", rem(way.to.x)) style=("--y1", rem(way.to.y))></b>
-            <i hidden=role != Some(Role::Follower) style:left=rem(circle.x) style:top=rem(circle.y) style:font-size=rem(ring.card.radius)
-                style=("--full", format!("{full:.2}turn")) style=("--drained", format!("{drained:.2}turn"))></i>
+            <b
+                data-from=from
+                data-to=to
+                style=("--x0", rem(way.from.x))
+                style=("--y0", rem(way.from.y))
+                style=("--x1", rem(way.to.x))
+                style=("--y1", rem(way.to.y))
+            ></b>
+            <i
+                hidden=role != Some(Role::Follower)
+                style:left=rem(circle.x)
+                style:top=rem(circle.y)
+                style:font-size=rem(ring.card.radius)
+                style=("--full", format!("{full:.2}turn"))
+                style=("--drained", format!("{drained:.2}turn"))
+            ></i>
         })
     };
     view! {

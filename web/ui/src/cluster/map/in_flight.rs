@@ -59,16 +59,28 @@ pub fn InFlight(shown: Shown, ring: StoredValue<Ring>) -> impl IntoView {
         });
         let middle = move || label.get().map(|label| label.to).unwrap_or_default();
         Some(view! {
-            <button class="bare" type="button" title=title.clone() aria-label=title data-testid=format!("message-{id}")
-                hidden=move || label.read().is_none() style:left=move || rem(middle().x) style:top=move || rem(middle().y)
-                on:click=move |_| navigation.toggle_menu(Menu::Event(id))>
-                <b class="pill" class:reply=message.agrees.is_some() class:no={message.agrees == Some(false)}>{move || label.get().map(|label| label.text).unwrap_or_default()}</b>
+            <button
+                class="bare"
+                type="button"
+                title=title.clone()
+                aria-label=title
+                data-testid=format!("message-{id}")
+                hidden=move || label.read().is_none()
+                style:left=move || rem(middle().x)
+                style:top=move || rem(middle().y)
+                on:click=move |_| navigation.toggle_menu(Menu::Event(id))
+            >
+                <b class="pill" class:reply=message.agrees.is_some() class:no={message.agrees == Some(false)}>
+                    {move || label.get().map(|label| label.text).unwrap_or_default()}
+                </b>
             </button>
         })
     };
     view! {
         <div class="in-flight" translate="no">
-            <For each=move || coming.get() key=|it| (it.id, it.at_ms.to_bits(), it.what.clone()) let:event>{message(event)}</For>
+            <For each=move || coming.get() key=|it| (it.id, it.at_ms.to_bits(), it.what.clone()) let:event>
+                {message(event)}
+            </For>
         </div>
     }
 }

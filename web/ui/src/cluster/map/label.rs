@@ -143,15 +143,47 @@ pub struct CardText {
 pub fn NodeCard(id: u64, ring: StoredValue<Ring>, text: Memo<CardText>) -> impl IntoView {
     let (body, card) = ring.with_value(|it| (it.body(id), it.card));
     view! {
-        <div class=move || format!("card {}", text.read().class) data-node=id data-term=move || text.read().term style:left=rem(body.left) style:top=rem(body.top)
-            style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top) style=("--radius-of-node", rem(card.radius))
-            style=("--strip", rem(card.strip)) style=("--buttons", rem(card.buttons))>
+        <div
+            class=move || format!("card {}", text.read().class)
+            data-node=id
+            data-term=move || text.read().term
+            style:left=rem(body.left)
+            style:top=rem(body.top)
+            style:width=rem(body.right - body.left)
+            style:height=rem(body.bottom - body.top)
+            style=("--radius-of-node", rem(card.radius))
+            style=("--strip", rem(card.strip))
+            style=("--buttons", rem(card.buttons))
+        >
             <div class="role-band"></div>
-            <p class="word" data-testid=format!("map-role-{id}")>{move || text.read().word.clone()}</p>
-            <p class="term" data-testid=format!("map-term-{id}") class:decided=move || text.read().term_decided>{move || text.read().below.clone()}</p>
-            <p class="voted" class:decided=move || text.read().vote_decided data-testid=format!("map-vote-{id}")>{move || text.read().vote.clone()}</p>
-            {move || text.read().fault.clone().map(|fault| view! { <p class="pill warn fault" data-testid=format!("map-fault-{id}")>{fault}</p> })}
-            <p class="strip" class:none=move || !text.read().has_data hidden=card.strip == 0.0 id=format!("map-data-{id}")>
+            <p class="word" data-testid=format!("map-role-{id}")>
+                {move || text.read().word.clone()}
+            </p>
+            <p class="term" data-testid=format!("map-term-{id}") class:decided=move || text.read().term_decided>
+                {move || text.read().below.clone()}
+            </p>
+            <p class="voted" class:decided=move || text.read().vote_decided data-testid=format!("map-vote-{id}")>
+                {move || text.read().vote.clone()}
+            </p>
+            {move || {
+                text
+                    .read()
+                    .fault
+                    .clone()
+                    .map(|fault| {
+                        view! {
+                            <p class="pill warn fault" data-testid=format!("map-fault-{id}")>
+                                {fault}
+                            </p>
+                        }
+                    })
+            }}
+            <p
+                class="strip"
+                class:none=move || !text.read().has_data
+                hidden=card.strip == 0.0
+                id=format!("map-data-{id}")
+            >
                 <span data-testid=format!("map-data-{id}")>{move || text.read().data.clone()}</span>
                 <span data-testid=format!("map-more-{id}")>{move || text.read().more.clone()}</span>
             </p>

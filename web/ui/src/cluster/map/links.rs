@@ -27,12 +27,19 @@ pub fn Links(shown: Shown, ring: StoredValue<Ring>) -> impl IntoView {
                      class,
                      middle,
                  }| {
-        view! { <text class=class x=format!("{:.0}", middle.x) y=format!("{:.0}", middle.y + 4.0)>{text}</text> }
+        view! {
+            <text class=class x=format!("{:.0}", middle.x) y=format!("{:.0}", middle.y + 4.0)>
+                {text}
+            </text>
+        }
     };
     let links = ring.read_value().links().into_iter().map(|link| {
         view! { <LinkLine shown ring link /> }
     });
-    view! { {links.collect_view()} {move || labels.get().into_iter().map(label).collect_view()} }
+    view! {
+        {links.collect_view()}
+        {move || labels.get().into_iter().map(label).collect_view()}
+    }
 }
 
 /// The link's line. Each kind of fault has its own line style.
@@ -57,11 +64,7 @@ fn LinkLine(shown: Shown, ring: StoredValue<Ring>, link: Link) -> impl IntoView 
             }
         })
     });
-    view! {
-        <g class=class>
-            {move || draw_link(&ring.read_value(), link, ways.get())}
-        </g>
-    }
+    view! { <g class=class>{move || draw_link(&ring.read_value(), link, ways.get())}</g> }
 }
 
 pub fn draw_link(ring: &Ring, link: Link, ways: Ways) -> impl IntoView + use<> {
@@ -82,10 +85,16 @@ fn stretch(ring: &Ring, link: Link, stretch: Stretch) -> impl IntoView + use<> {
     view! {
         <g class=format!("link {}", kind.word())>
             <path d=course(link, part, mark, kind)></path>
-            {(kind == ImpairmentKind::Cut).then(|| view! {
-                <path class="mark" d="M-4.5-4.5 4.5 4.5M-4.5 4.5 4.5-4.5"
-                    transform=format!("translate({:.1} {:.1})", at.x, at.y)></path>
-            })}
+            {(kind == ImpairmentKind::Cut)
+                .then(|| {
+                    view! {
+                        <path
+                            class="mark"
+                            d="M-4.5-4.5 4.5 4.5M-4.5 4.5 4.5-4.5"
+                            transform=format!("translate({:.1} {:.1})", at.x, at.y)
+                        ></path>
+                    }
+                })}
         </g>
     }
 }

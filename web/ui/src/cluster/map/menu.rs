@@ -102,7 +102,11 @@ pub fn MapMenu(
             ),
             Menu::Logs | Menu::Question => forms?.0.run(it),
         };
-        Some(view! { <Popover title it redrawn>{inside}</Popover> })
+        Some(view! {
+            <Popover title it redrawn>
+                {inside}
+            </Popover>
+        })
     }
 }
 
@@ -167,23 +171,50 @@ fn Popover(title: String, it: Menu, redrawn: Trigger, children: Children) -> imp
     });
     let look_inside = match it {
         Menu::Node(id) | Menu::Row(id) => Some(view! {
-            <button class="link" type="button" data-testid="look-inside" title="Its memory and its disk" hidden=move || navigation.inspected_node() == Some(id)
-                on:click=move |_| navigation.look_inside(id)>"Look inside"</button>
+            <button
+                class="link"
+                type="button"
+                data-testid="look-inside"
+                title="Its memory and its disk"
+                hidden=move || navigation.inspected_node() == Some(id)
+                on:click=move |_| navigation.look_inside(id)
+            >
+                "Look inside"
+            </button>
         }),
         _ => None,
     };
     let escape = on_escape(move || navigation.close_menu());
     view! {
-        <div class="card raised menu over-map" class:beside=move || place.read().is_none() class:anchored=move || place.read().is_some()
-            role="dialog" aria-label=label data-testid="map-menu" on:keydown=escape on:click:capture=guard_double_clicks()
-            style=("--x", length(|(pressed, _)| pressed.left)) style=("--y", length(|(pressed, _)| pressed.top))
-            style=("--left", length(|(_, room)| room.left)) style=("--top", length(|(_, room)| room.top))
-            style=("--right", length(|(_, room)| room.right)) style=("--bottom", length(|(_, room)| room.bottom))>
+        <div
+            class="card raised menu over-map"
+            class:beside=move || place.read().is_none()
+            class:anchored=move || place.read().is_some()
+            role="dialog"
+            aria-label=label
+            data-testid="map-menu"
+            on:keydown=escape
+            on:click:capture=guard_double_clicks()
+            style=("--x", length(|(pressed, _)| pressed.left))
+            style=("--y", length(|(pressed, _)| pressed.top))
+            style=("--left", length(|(_, room)| room.left))
+            style=("--top", length(|(_, room)| room.top))
+            style=("--right", length(|(_, room)| room.right))
+            style=("--bottom", length(|(_, room)| room.bottom))
+        >
             <div class="head">
                 <h2>{title}</h2>
                 {look_inside}
-                <button class="quiet close" type="button" aria-label="Close" data-testid=Control::CloseMenu.test_id() node_ref=close
-                    on:click=move |_| navigation.close_menu()>"×"</button>
+                <button
+                    class="quiet close"
+                    type="button"
+                    aria-label="Close"
+                    data-testid=Control::CloseMenu.test_id()
+                    node_ref=close
+                    on:click=move |_| navigation.close_menu()
+                >
+                    "×"
+                </button>
             </div>
             {children()}
         </div>

@@ -76,10 +76,14 @@ pub fn Messages(shown: Shown, ring: StoredValue<Ring>, follows: Memo<bool>) -> i
         [requests, replies].map(|all| draw(&ring.read_value(), &all, false, open))
     };
     view! {
-        <div class="flights sampled" aria-hidden="true" translate="no" hidden=move || shown.is_past()>{draw_wave}</div>
+        <div class="flights sampled" aria-hidden="true" translate="no" hidden=move || shown.is_past()>
+            {draw_wave}
+        </div>
         <div class="flights" aria-hidden="true" translate="no" data-testid="map-messages">
             // New elements for each moment, because each moves only once.
-            <For each=move || [of_moment.get()] key=Clone::clone let((all, has_arrived))>{draw(&ring.read_value(), &all, has_arrived, open)}</For>
+            <For each=move || [of_moment.get()] key=Clone::clone let((all, has_arrived))>
+                {draw(&ring.read_value(), &all, has_arrived, open)}
+            </For>
         </div>
     }
 }
@@ -114,13 +118,21 @@ fn draw(
         let MessageLabel { text, from, to } = label?;
         let pressed = message.clone();
         Some(view! {
-            <b class="pill" class:reply=message.agrees.is_some() class:no=message.agrees == Some(false) class:lost=*delivery == Delivery::Lost
+            <b
+                class="pill"
+                class:reply=message.agrees.is_some()
+                class:no=message.agrees == Some(false)
+                class:lost=*delivery == Delivery::Lost
                 on:pointerdown:target=move |event| {
                     // The label moves on, but the click must still be its own.
                     _ = event.target().set_pointer_capture(event.pointer_id());
                     open.run(pressed.clone());
                 }
-                style=("--x0", rem(from.x)) style=("--y0", rem(from.y)) style=("--x1", rem(to.x)) style=("--y1", rem(to.y))>
+                style=("--x0", rem(from.x))
+                style=("--y0", rem(from.y))
+                style=("--x1", rem(to.x))
+                style=("--y1", rem(to.y))
+            >
                 {text}
             </b>
         })

@@ -144,7 +144,8 @@ pub fn Map(
         let view_box = format!("0 0 {} {}", size.0, size.1);
         Some(view! {
             <div class=class>
-                <svg viewBox=view_box.clone() translate="no" aria-hidden="true">{is_split.then(|| view! { <Walls shown ring has_words=has_links /> })}
+                <svg viewBox=view_box.clone() translate="no" aria-hidden="true">
+                    {is_split.then(|| view! { <Walls shown ring has_words=has_links /> })}
                     <FramePatches shown all=frames />
                     {has_links.then(|| view! { <Links shown ring /> })}
                     {has_links.then(|| view! { <ClientLine shown ring request /> })}
@@ -157,15 +158,43 @@ pub fn Map(
                 <svg viewBox=view_box translate="no" aria-hidden="true">
                     {ids.iter().map(|&id| view! { <MapNode shown id ring follows /> }).collect_view()}
                 </svg>
-                {(shown.capabilities.control && has_links).then(|| view! {
-                    <div hidden=move || shown.viewing.get() || shown.is_puzzle>
-                        <Later><LinkButtons controls links=ring.read_value().links() action /></Later>
-                    </div>
-                })}
+                {(shown.capabilities.control && has_links)
+                    .then(|| {
+                        view! {
+                            <div hidden=move || shown.viewing.get() || shown.is_puzzle>
+                                <Later>
+                                    <LinkButtons controls links=ring.read_value().links() action />
+                                </Later>
+                            </div>
+                        }
+                    })}
                 {shown.has_inside().then(|| view! { <NodeButtons shown controls ring action dropped /> })}
-                {shown.is_puzzle.then(|| view! { <Later or=true><Moves shown controls ring /></Later> })}
-                {has_links.then(|| view! { <Later or=move || shown.is_past()><Messages shown ring follows /><Heartbeats shown ring /></Later> })}
-                {(shown.capabilities.time && has_links && !shown.is_puzzle).then(|| view! { <Later or=true><InFlight shown ring /></Later> })}
+                {shown
+                    .is_puzzle
+                    .then(|| {
+                        view! {
+                            <Later or=true>
+                                <Moves shown controls ring />
+                            </Later>
+                        }
+                    })}
+                {has_links
+                    .then(|| {
+                        view! {
+                            <Later or=move || shown.is_past()>
+                                <Messages shown ring follows />
+                                <Heartbeats shown ring />
+                            </Later>
+                        }
+                    })}
+                {(shown.capabilities.time && has_links && !shown.is_puzzle)
+                    .then(|| {
+                        view! {
+                            <Later or=true>
+                                <InFlight shown ring />
+                            </Later>
+                        }
+                    })}
             </div>
         })
     };
@@ -175,30 +204,64 @@ pub fn Map(
         action.forget_success();
     });
     view! {
-        <section class="map" class:in-row=is_row class:wide=move || { size.get().0 >= CENTRED_FROM } aria-labelledby="map-title">
-            <h2 class="unseen" id="map-title">"Cluster"</h2>
-            <div class="stage" node_ref=stage>{ring}</div>
-            <Show when=move || shown.has_inside() && !is_row.get() && !shown.viewing.get()><ClientLabel request /></Show>
-            {move || shown.has_archive.get().then(|| view! { <Styled file="archive.css"><Archive shown controls action size /></Styled> }.into_any())}
-            {shown.capabilities.control.then(|| view! {
-                <div class="corner">
-                    <Heal controls action />
-                    <ShowNode controls action />
-                    <SideBySide controls action hook="map-side-by-side" />
-                    <div id=MAP_DETAILS hidden=move || !details.get()>
-                        <Later or=details><SavePicture shown action /></Later>
-                    </div>
-                </div>
-                <div class="caption">
-                    <p class="hint" data-testid="own-tab">{note}</p>
-                    // Shown while a link has the focus.
-                    <p class="keys-hint" aria-hidden="true">"← → next link, Enter cuts or restores, C changes"</p>
-                    <ActionMessage action hook="map-told" />
-                </div>
-                <Later or=move || navigation.menu().is_some()>
-                    <MapMenu shown controls marked redrawn below=action />
-                </Later>
-            })}
+        <section
+            class="map"
+            class:in-row=is_row
+            class:wide=move || { size.get().0 >= CENTRED_FROM }
+            aria-labelledby="map-title"
+        >
+            <h2 class="unseen" id="map-title">
+                "Cluster"
+            </h2>
+            <div class="stage" node_ref=stage>
+                {ring}
+            </div>
+            <Show when=move || shown.has_inside() && !is_row.get() && !shown.viewing.get()>
+                <ClientLabel request />
+            </Show>
+            {move || {
+                shown
+                    .has_archive
+                    .get()
+                    .then(|| {
+                        view! {
+                            <Styled file="archive.css">
+                                <Archive shown controls action size />
+                            </Styled>
+                        }
+                            .into_any()
+                    })
+            }}
+            {shown
+                .capabilities
+                .control
+                .then(|| {
+                    view! {
+                        <div class="corner">
+                            <Heal controls action />
+                            <ShowNode controls action />
+                            <SideBySide controls action hook="map-side-by-side" />
+                            <div id=MAP_DETAILS hidden=move || !details.get()>
+                                <Later or=details>
+                                    <SavePicture shown action />
+                                </Later>
+                            </div>
+                        </div>
+                        <div class="caption">
+                            <p class="hint" data-testid="own-tab">
+                                {note}
+                            </p>
+                            // Shown while a link has the focus.
+                            <p class="keys-hint" aria-hidden="true">
+                                "← → next link, Enter cuts or restores, C changes"
+                            </p>
+                            <ActionMessage action hook="map-told" />
+                        </div>
+                        <Later or=move || navigation.menu().is_some()>
+                            <MapMenu shown controls marked redrawn below=action />
+                        </Later>
+                    }
+                })}
         </section>
     }
 }
@@ -225,8 +288,13 @@ fn SavePicture(shown: Shown, action: ActionStatus) -> impl IntoView {
         })
     };
     view! {
-        <button class="quiet" type="button" data-testid="save-picture" on:click=save
-            title="Saves the views as an SVG, animated during a replay">
+        <button
+            class="quiet"
+            type="button"
+            data-testid="save-picture"
+            on:click=save
+            title="Saves the views as an SVG, animated during a replay"
+        >
             "Save picture"
         </button>
     }

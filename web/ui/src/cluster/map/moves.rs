@@ -24,8 +24,15 @@ pub fn Moves(shown: Shown, controls: Controls, ring: StoredValue<Ring>) -> impl 
         let body = ring.read_value().body(id);
         let button = |(next, label): (Move, &'static str)| {
             view! {
-                <button type="button" aria-label=format!("{label}, node {id}") data-testid=format!("move-{next}")
-                    hidden=move || is_over() || !game.read().possible.contains(&next) on:click=move |_| controls.play(next)>{label}</button>
+                <button
+                    type="button"
+                    aria-label=format!("{label}, node {id}")
+                    data-testid=format!("move-{next}")
+                    hidden=move || is_over() || !game.read().possible.contains(&next)
+                    on:click=move |_| controls.play(next)
+                >
+                    {label}
+                </button>
             }
         };
         let buttons = [
@@ -54,13 +61,30 @@ pub fn Moves(shown: Shown, controls: Controls, ring: StoredValue<Ring>) -> impl 
                 .find(|(node, _)| *node == id)?
                 .clone();
             let is_harm = game.has_harm();
-            Some(
-                view! { <b class="outcome-mark" class:harm=is_harm data-testid=format!("puzzle-mark-{id}") data-claims=format!("harm={is_harm}")><span>{words}</span></b> },
-            )
+            Some(view! {
+                <b
+                    class="outcome-mark"
+                    class:harm=is_harm
+                    data-testid=format!("puzzle-mark-{id}")
+                    data-claims=format!("harm={is_harm}")
+                >
+                    <span>{words}</span>
+                </b>
+            })
         };
         view! {
-            <div role="group" aria-label=label class=format!("moves of-{id}") style:left=rem(body.left) style:top=rem(body.top)
-                style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top)><div>{buttons}</div>{mark}</div>
+            <div
+                role="group"
+                aria-label=label
+                class=format!("moves of-{id}")
+                style:left=rem(body.left)
+                style:top=rem(body.top)
+                style:width=rem(body.right - body.left)
+                style:height=rem(body.bottom - body.top)
+            >
+                <div>{buttons}</div>
+                {mark}
+            </div>
         }
     };
     // A button that keeps its link and its order keeps the focus.
@@ -75,7 +99,9 @@ pub fn Moves(shown: Shown, controls: Controls, ring: StoredValue<Ring>) -> impl 
     };
     view! {
         {[1, 2, 3].map(of_node)}
-        <For each=links key=|link| *link let:link><RequestButton game link controls ring /></For>
+        <For each=links key=|link| *link let:link>
+            <RequestButton game link controls ring />
+        </For>
     }
 }
 
@@ -112,11 +138,27 @@ fn RequestButton(
     let content = move || {
         let ((long, short), [first, second]) = words()?;
         let name = way.with_arrow(if is_long { long } else { short });
-        Some(view! { <b>{name}</b><span>{first}</span><span>{second}</span> })
+        Some(view! {
+            <b>{name}</b>
+            <span>{first}</span>
+            <span>{second}</span>
+        })
     };
     view! {
-        <button class="request" type="button" translate="no" title=title aria-label=title data-testid=format!("move-{delivery}")
-            style:left=rem(area.left) style:top=rem(area.top) style:width=rem(area.right - area.left) style:height=rem(area.bottom - area.top)
-            on:click=move |_| controls.play(delivery)>{content}</button>
+        <button
+            class="request"
+            type="button"
+            translate="no"
+            title=title
+            aria-label=title
+            data-testid=format!("move-{delivery}")
+            style:left=rem(area.left)
+            style:top=rem(area.top)
+            style:width=rem(area.right - area.left)
+            style:height=rem(area.bottom - area.top)
+            on:click=move |_| controls.play(delivery)
+        >
+            {content}
+        </button>
     }
 }

@@ -92,15 +92,28 @@ pub fn NodeShape(
         _ => 15,
     };
     view! {
-        <g class=move || format!("node {}{}", look.get().class(), if deposed.get() { " deposed" } else { "" }) data-node=id data-testid=Control::NodeShape(id).test_id()
-            transform=format!("translate({:.2} {:.2})", at.x, at.y)>
+        <g
+            class=move || format!("node {}{}", look.get().class(), if deposed.get() { " deposed" } else { "" })
+            data-node=id
+            data-testid=Control::NodeShape(id).test_id()
+            transform=format!("translate({:.2} {:.2})", at.x, at.y)
+        >
             <g transform=format!("scale({:.2})", radius / RADIUS)>
-                <g class="shape" transform="scale(2.3)">{move || shape(look.get(), "translate(0 -4.5) scale(.5)")}</g>
+                <g class="shape" transform="scale(2.3)">
+                    {move || shape(look.get(), "translate(0 -4.5) scale(.5)")}
+                </g>
                 // A follower's outline is its timer. That of a candidate is dashed, so its timer is around it.
-                <circle class="timer" r=move || if look.get() == Look::Follower { 23 } else { 30 } pathLength="100" transform="rotate(-90)"
+                <circle
+                    class="timer"
+                    r=move || if look.get() == Look::Follower { 23 } else { 30 }
+                    pathLength="100"
+                    transform="rotate(-90)"
                     class:none=move || timer.get().is_none()
-                    stroke-dasharray=move || format!("{:.0} 100", 100.0 * timer.get().unwrap_or(0.0))></circle>
-                <text class="id" class:long={short_id(id).chars().count() > 2} y=line>{short_id(id)}</text>
+                    stroke-dasharray=move || format!("{:.0} 100", 100.0 * timer.get().unwrap_or(0.0))
+                ></circle>
+                <text class="id" class:long={short_id(id).chars().count() > 2} y=line>
+                    {short_id(id)}
+                </text>
                 {move || votes.get().map(dots)}
             </g>
         </g>

@@ -34,12 +34,19 @@ pub fn Walls(shown: Shown, ring: StoredValue<Ring>, has_words: bool) -> impl Int
         view! {
             <g class="side" data-testid=hook>
                 <rect x=left y="0" width=right - left height=bottom rx="8"></rect>
-                <text x=area.middle().x y=bottom - 4.0>{words}</text>
+                <text x=area.middle().x y=bottom - 4.0>
+                    {words}
+                </text>
             </g>
-            {(place > 0).then(|| view! {
-                <path class="wall" d=format!("M{x} 0V{}m0 {gap}V{bottom}", (bottom - gap) / 2.0)></path>
-                <text class="split" transform=format!("translate({} {}) rotate(-90)", x + 4.0, bottom / 2.0)>{has_words.then_some("links are cut")}</text>
-            })}
+            {(place > 0)
+                .then(|| {
+                    view! {
+                        <path class="wall" d=format!("M{x} 0V{}m0 {gap}V{bottom}", (bottom - gap) / 2.0)></path>
+                        <text class="split" transform=format!("translate({} {}) rotate(-90)", x + 4.0, bottom / 2.0)>
+                            {has_words.then_some("links are cut")}
+                        </text>
+                    }
+                })}
         }
     };
     ring.get_value()

@@ -50,21 +50,35 @@ pub fn Facts(node: Memo<NodeStatus>) -> impl IntoView {
         <dl class="facts" title=move || is_unread().then_some("Not read while the node is down")>
             <Fact name="term" hook="term" value=move || known(node.with(|n| n.term.to_string())) />
             <Fact name="vote" hook="vote" value=vote />
-            <Fact name="epoch" hook="epoch" value=move || known(node.with(|n| n.epoch.to_string()))
-                title=|| "How often its disk was opened".to_owned() />
+            <Fact
+                name="epoch"
+                hook="epoch"
+                value=move || known(node.with(|n| n.epoch.to_string()))
+                title=|| "How often its disk was opened".to_owned()
+            />
             <Fact name="commit" hook="commit" value=move || known(node.with(|n| n.commit.to_string())) />
             <Fact name="applied" hook="applied" value=move || known(node.with(|n| n.applied.to_string())) />
-            <Fact name="keys" hook="keys-count"
-                value=move || known(node.with(|n| figures::grouped(n.keys))) />
-            <Fact name="log" hook="log" value=move || node.with(log_range) wide=true
-                title=|| "First and last index of its log".to_owned() />
+            <Fact name="keys" hook="keys-count" value=move || known(node.with(|n| figures::grouped(n.keys))) />
+            <Fact
+                name="log"
+                hook="log"
+                value=move || node.with(log_range)
+                wide=true
+                title=|| "First and last index of its log".to_owned()
+            />
             <Fact name="snapshot" hook="snapshot" value=snapshot title=snapshot_title />
-            <Fact name="log on disk" hook="wal" value=wal wide=true
-                title=|| "Records and bytes of its write-ahead log".to_owned() />
-            <Fact name="digest" hook="digest" value=digest
-                title=move || node.with(|n| n.digest.clone()) />
+            <Fact
+                name="log on disk"
+                hook="wal"
+                value=wal
+                wide=true
+                title=|| "Records and bytes of its write-ahead log".to_owned()
+            />
+            <Fact name="digest" hook="digest" value=digest title=move || node.with(|n| n.digest.clone()) />
         </dl>
-        <p class="hint" hidden=move || !node.read().as_of.may_have_more>"As of its last report."</p>
+        <p class="hint" hidden=move || !node.read().as_of.may_have_more>
+            "As of its last report."
+        </p>
     }
 }
 
@@ -79,7 +93,9 @@ pub fn Fact(
     view! {
         <div class:wide=wide title=move || title.as_ref().map(TextProp::get)>
             <dt>{name}</dt>
-            <dd translate="no" data-testid=hook>{value}</dd>
+            <dd translate="no" data-testid=hook>
+                {value}
+            </dd>
         </div>
     }
 }

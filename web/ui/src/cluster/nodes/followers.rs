@@ -17,16 +17,20 @@ pub fn Followers(node: Memo<NodeStatus>) -> impl IntoView {
         })
     });
     view! {
-        <table class="followers"
-            data-testid=format!("progress-{id}")
-            hidden=move || others.with(Vec::is_empty)>
+        <table class="followers" data-testid=format!("progress-{id}") hidden=move || others.with(Vec::is_empty)>
             <caption class="unseen">{format!("Followers of node {id}")}</caption>
             <thead>
                 <tr>
                     <th scope="col">"follower"</th>
-                    <th scope="col" title="The newest entry known to be on its disk">"match"</th>
-                    <th scope="col" title="The next entry that the leader sends it">"next"</th>
-                    <th scope="col" title="Entries not confirmed">"behind"</th>
+                    <th scope="col" title="The newest entry known to be on its disk">
+                        "match"
+                    </th>
+                    <th scope="col" title="The next entry that the leader sends it">
+                        "next"
+                    </th>
+                    <th scope="col" title="Entries not confirmed">
+                        "behind"
+                    </th>
                 </tr>
             </thead>
             <tbody>
@@ -55,7 +59,9 @@ fn Follower(node: Memo<NodeStatus>, other: u64) -> impl IntoView {
             <th scope="row">"node " {other} {move || learner.get().then_some(", learner")}</th>
             <td translate="no">{words(matched)}</td>
             <td translate="no">{words(next)}</td>
-            <td translate="no" class:behind=move || behind.get().is_some_and(|it| it != 0)>{words(behind)}</td>
+            <td translate="no" class:behind=move || behind.get().is_some_and(|it| it != 0)>
+                {words(behind)}
+            </td>
         </tr>
     }
 }

@@ -37,12 +37,19 @@ pub fn Machine(shown: Shown, id: u64) -> impl IntoView {
     let own = Memo::new(move |_| shown.facts(id));
     let plain = |n: u64| n.to_string();
     view! {
-        <article class=move || look.get().class() id=format!("card-{id}") tabindex="-1"
-            aria-label=move || format!("Node {id}, {}", look.get().word()) data-testid=format!("node-{id}")>
+        <article
+            class=move || look.get().class()
+            id=format!("card-{id}")
+            tabindex="-1"
+            aria-label=move || format!("Node {id}, {}", look.get().word())
+            data-testid=format!("node-{id}")
+        >
             <div class="who">
                 <h3>"Node " {id}</h3>
                 <RoleMark look word=Signal::derive(move || look.get().word()) />
-                <span class="where" data-testid="where">{move || own.with(|it| it.name.clone())}</span>
+                <span class="where" data-testid="where">
+                    {move || own.with(|it| it.name.clone())}
+                </span>
             </div>
             <dl class="facts">
                 <Fact name="term" hook="term" value=move || node.with(|n| n.term.to_string()) />
@@ -53,7 +60,9 @@ pub fn Machine(shown: Shown, id: u64) -> impl IntoView {
                 </For>
             </dl>
             <div class="trouble" hidden=move || node.with(|n| n.problem.is_empty())>
-                <p class="problem" data-testid="problem">{move || node.with(|n| n.problem.clone())}</p>
+                <p class="problem" data-testid="problem">
+                    {move || node.with(|n| n.problem.clone())}
+                </p>
             </div>
         </article>
     }

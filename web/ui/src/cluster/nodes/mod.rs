@@ -30,7 +30,9 @@ pub fn Nodes(shown: Shown) -> impl IntoView {
     };
     view! {
         <section class="nodes" aria-labelledby="nodes-title">
-            <h2 class="unseen" id="nodes-title">"Nodes"</h2>
+            <h2 class="unseen" id="nodes-title">
+                "Nodes"
+            </h2>
             {inside}
         </section>
     }
@@ -40,13 +42,19 @@ pub fn Nodes(shown: Shown) -> impl IntoView {
 fn Table(shown: Shown) -> impl IntoView {
     let heads = HEADS.map(|(name, class, meaning)| {
         let meaning = (!meaning.is_empty()).then_some(meaning);
-        view! { <th scope="col" class=class title=meaning>{name}</th> }
+        view! {
+            <th scope="col" class=class title=meaning>
+                {name}
+            </th>
+        }
     });
     view! {
         <div class="rows" tabindex="-1">
             <table>
                 <caption class="unseen">"The nodes of the cluster"</caption>
-                <thead><tr>{heads.into_iter().collect_view()}</tr></thead>
+                <thead>
+                    <tr>{heads.into_iter().collect_view()}</tr>
+                </thead>
                 <For each=move || shown.ids.get() key=|id| *id let:id>
                     <Row shown id />
                 </For>

@@ -39,8 +39,14 @@ fn Problem(shown: Shown, id: u64) -> impl IntoView {
     view! {
         <li class="trouble" id=format!("problem-{id}") hidden=move || text.with(String::is_empty)>
             <b aria-hidden="true">{format!("Node {id}")}</b>
-            <p class="problem" class:removed=move || !node.with(|n| n.member)
-                data-claims=code data-testid=format!("problem-{id}")>{text}</p>
+            <p
+                class="problem"
+                class:removed=move || !node.with(|n| n.member)
+                data-claims=code
+                data-testid=format!("problem-{id}")
+            >
+                {text}
+            </p>
         </li>
     }
 }

@@ -57,30 +57,62 @@ pub fn Row(shown: Shown, id: u64) -> impl IntoView {
     let look = Memo::new(move |_| shown.look(&node.read()));
     let open = RwSignal::new(false);
     view! {
-        <tbody class=move || look.get().class() node_ref=row
-            id=format!("card-{id}") tabindex="-1"
+        <tbody
+            class=move || look.get().class()
+            node_ref=row
+            id=format!("card-{id}")
+            tabindex="-1"
             aria-label=move || format!("Node {}, {}", name(id), word(shown, id, look.get()))
             aria-describedby=format!("problem-{id}")
-            data-node=id data-testid=format!("node-{id}")>
+            data-node=id
+            data-testid=format!("node-{id}")
+        >
             <tr>
                 <th scope="row" class="id" title=name(id)>
-                    <button class="quiet disclose" type="button" data-testid=format!("figures-{id}") title="All figures" aria-controls=format!("figures-{id}")
-                        aria-expanded=move || open.get().to_string() on:click=move |_| open.update(|open| *open = !*open)>
-                        <span class="unseen">"Node "</span>{figures::short_id(id)}
+                    <button
+                        class="quiet disclose"
+                        type="button"
+                        data-testid=format!("figures-{id}")
+                        title="All figures"
+                        aria-controls=format!("figures-{id}")
+                        aria-expanded=move || open.get().to_string()
+                        on:click=move |_| open.update(|open| *open = !*open)
+                    >
+                        <span class="unseen">"Node "</span>
+                        {figures::short_id(id)}
                     </button>
                 </th>
-                <td class="role"><NodeRole shown id look /></td>
-                <td class="where" data-testid="where">{move || whereabouts::words(node.read().state, &shown.home(id), shown.viewing.get())}</td>
+                <td class="role">
+                    <NodeRole shown id look />
+                </td>
+                <td class="where" data-testid="where">
+                    {move || whereabouts::words(node.read().state, &shown.home(id), shown.viewing.get())}
+                </td>
                 <Figures shown node id />
                 <td class="actions">
-                    <button class="quiet opens-form" type="button" data-testid=Control::MoreActions(id).test_id() aria-label=format!("Menu of node {id}") aria-haspopup="dialog" hidden=shown.viewing
-                        aria-expanded=move || navigation.is_open(Menu::Row(id)).to_string() on:click=move |_| navigation.toggle_menu(Menu::Row(id))>"⋯"</button>
+                    <button
+                        class="quiet opens-form"
+                        type="button"
+                        data-testid=Control::MoreActions(id).test_id()
+                        aria-label=format!("Menu of node {id}")
+                        aria-haspopup="dialog"
+                        hidden=shown.viewing
+                        aria-expanded=move || navigation.is_open(Menu::Row(id)).to_string()
+                        on:click=move |_| navigation.toggle_menu(Menu::Row(id))
+                    >
+                        "⋯"
+                    </button>
                 </td>
             </tr>
             <tr id=format!("figures-{id}") hidden=move || !open.get()>
                 <td colspan=HEADS.len().to_string()>
                     <Show when=move || open.get()>
-                        <div class="details"><div><Facts node /></div><Followers node /></div>
+                        <div class="details">
+                            <div>
+                                <Facts node />
+                            </div>
+                            <Followers node />
+                        </div>
                     </Show>
                 </td>
             </tr>
@@ -114,7 +146,9 @@ fn Figures(shown: Shown, node: Memo<NodeStatus>, id: u64) -> impl IntoView {
         <td class="vote">{vote}</td>
         <td class="commit">{figure(|n| n.commit)}{move || node.with(plus)}</td>
         <td class="applied">{figure(|n| n.applied)}{move || node.with(plus)}</td>
-        <td class="log" title=move || node.with(log_range)>{move || node.with(short_log_range)}</td>
+        <td class="log" title=move || node.with(log_range)>
+            {move || node.with(short_log_range)}
+        </td>
         <td class="match">{matched}</td>
     }
 }

@@ -89,7 +89,12 @@ pub fn TimeBar(
 let drawn = ends.iter().map(|it| {
 let is_crowded = ends.iter().filter(|other| (other.left - it.left).abs() < CROSS_WIDTH).count() > 2;
                 view! {
-                    <svg class=format!("ended {}", it.kind.class()) style:left=percent(it.left) viewBox="-7 -7 14 14" aria-hidden="true">
+                    <svg
+                        class=format!("ended {}", it.kind.class())
+                        style:left=percent(it.left)
+                        viewBox="-7 -7 14 14"
+                        aria-hidden="true"
+                    >
                         <path class:tick=is_crowded d=if is_crowded { "M0-5V5" } else { it.kind.path() }></path>
                     </svg>
                 }
@@ -104,13 +109,21 @@ let is_crowded = ends.iter().filter(|other| (other.left - it.left).abs() < CROSS
             <div class="track lane">
                 <Later or=is_past>{leaders}{ends}<Scrub player picture summary /></Later>
             </div>
-            <p data-testid="past-moment" title=moment>{moment}</p>
+            <p data-testid="past-moment" title=moment>
+                {moment}
+            </p>
             <Show when=move || player.shown.capabilities.time && !player.shown.viewing.get()>
                 <RunChoice client virtual_time />
                 <ContinueHere player client />
             </Show>
-            <button type="button" class="back-to-now" data-testid="live" on:click=live class:idle=move || !is_past.get()
-                aria-disabled=move || (!is_past.get()).then_some("true")>
+            <button
+                type="button"
+                class="back-to-now"
+                data-testid="live"
+                on:click=live
+                class:idle=move || !is_past.get()
+                aria-disabled=move || (!is_past.get()).then_some("true")
+            >
                 {move || if player.shown.viewing.get() { "End" } else { "Live" }}
             </button>
         </section>
@@ -123,8 +136,12 @@ fn leader(id: u64, band: &Band<Phase>, colours: &TermColours) -> Option<impl Int
     };
 
     Some(view! {
-        <b class=format!("leads term-{}", colours.of(term)) aria-hidden="true"
-            style:left=percent(band.left) style:width=percent(band.width)
-            title=format!("Node {} led in term {term}", name(id))></b>
+        <b
+            class=format!("leads term-{}", colours.of(term))
+            aria-hidden="true"
+            style:left=percent(band.left)
+            style:width=percent(band.width)
+            title=format!("Node {} led in term {term}", name(id))
+        ></b>
     })
 }

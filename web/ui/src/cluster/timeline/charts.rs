@@ -25,23 +25,33 @@ pub fn Charts(picture: RwSignal<Picture>) -> impl IntoView {
     let longest = move || (!none()).then(|| duration_in_short(charts.with(|c| c.longest_ms)));
     view! {
         <div class="chart" data-testid="timeline-writes">
-            <span class="name" title="This tab's writes">"writes/s"</span>
+            <span class="name" title="This tab's writes">
+                "writes/s"
+            </span>
             <div class="track lane">
                 <svg viewBox=view_box() preserveAspectRatio="none" aria-hidden="true">
                     <path class="area" d=move || charts.with(|c| c.writes.clone())></path>
                 </svg>
-                <span class="top" title="The top of the scale">{most}</span>
-                <span class="none" hidden=move || !none()>"No writes recorded."</span>
+                <span class="top" title="The top of the scale">
+                    {most}
+                </span>
+                <span class="none" hidden=move || !none()>
+                    "No writes recorded."
+                </span>
             </div>
         </div>
         <div class="chart" data-testid="timeline-latency">
-            <span class="name" title="Latency of writes: the line is the median, and the area the slowest">"latency"</span>
+            <span class="name" title="Latency of writes: the line is the median, and the area the slowest">
+                "latency"
+            </span>
             <div class="track lane">
                 <svg viewBox=view_box() preserveAspectRatio="none" aria-hidden="true">
                     <path class="area faint" d=move || charts.with(|c| c.slowest.clone())></path>
                     <path class="line" d=move || charts.with(|c| c.median.clone())></path>
                 </svg>
-                <span class="top" title="The top of the scale">{longest}</span>
+                <span class="top" title="The top of the scale">
+                    {longest}
+                </span>
             </div>
         </div>
     }
@@ -62,19 +72,32 @@ pub fn Times(picture: RwSignal<Picture>) -> impl IntoView {
             p.ticks.iter().map(tick).collect_view()
         })
     };
-    view! { <div class="times" aria-hidden="true">{times}</div> }
+    view! {
+        <div class="times" aria-hidden="true">
+            {times}
+        </div>
+    }
 }
 
 #[component]
 pub fn Bands(bands: Memo<Vec<Band>>) -> impl IntoView {
     let band = |band: Band| {
         view! {
-            <p class:none=!band.is_fault style:left=percent(band.left) style:width=percent(band.width) style=("--level", band.level.to_string())>
+            <p
+                class:none=!band.is_fault
+                style:left=percent(band.left)
+                style:width=percent(band.width)
+                style=("--level", band.level.to_string())
+            >
                 <span>{band.label}<b>{band.wait}</b></span>
             </p>
         }
     };
-    view! { <div class="fault-bands" data-testid="fault-bands" aria-hidden="true">{move || bands.get().into_iter().map(band).collect_view()}</div> }
+    view! {
+        <div class="fault-bands" data-testid="fault-bands" aria-hidden="true">
+            {move || bands.get().into_iter().map(band).collect_view()}
+        </div>
+    }
 }
 
 #[component]
@@ -87,11 +110,17 @@ pub fn WriteDots(dots: RwSignal<Option<Dots>>) -> impl IntoView {
             .unwrap_or_default()
     });
     view! {
-        <div class="write-dots" data-testid="write-dots" role="img" aria-label="A dot for each write. The table below has the figures.">
+        <div
+            class="write-dots"
+            data-testid="write-dots"
+            role="img"
+            aria-label="A dot for each write. The table below has the figures."
+        >
             {dots::TICKS.map(|(ms, label)| view! { <span style:top=percent(dots::y(ms))>{label}</span> })}
             <Bands bands />
             <svg viewBox=dots::VIEW_BOX preserveAspectRatio="none">
-                <path d=path(|dots| &dots.acknowledged)></path><path class="bad" d=path(|dots| &dots.failed)></path>
+                <path d=path(|dots| &dots.acknowledged)></path>
+                <path class="bad" d=path(|dots| &dots.failed)></path>
             </svg>
         </div>
     }

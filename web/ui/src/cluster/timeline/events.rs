@@ -65,14 +65,14 @@ pub fn Events(player: Player, client: Client) -> impl IntoView {
         <section class="events" aria-labelledby="events-title" node_ref=panel>
             <div class="head">
                 <h2 id="events-title">"Events"</h2>
-                <span class="count">
-                    {move || full().then(|| format!("the last {EVENTS_MAX}"))}
-                </span>
+                <span class="count">{move || full().then(|| format!("the last {EVENTS_MAX}"))}</span>
                 <div class="choosers">
                     <label>
                         <span>"Node"</span>
-                        <select data-testid="events-node"
-                            on:change=move |ev| node.set(event_target_value(&ev).parse().ok())>
+                        <select
+                            data-testid="events-node"
+                            on:change=move |ev| node.set(event_target_value(&ev).parse().ok())
+                        >
                             <option value="all">"all"</option>
                             <option value="0">"page"</option>
                             <For each=move || player.shown.ids.get() key=|id| *id let:id>
@@ -82,11 +82,13 @@ pub fn Events(player: Player, client: Client) -> impl IntoView {
                     </label>
                     <label hidden=player.shown.foreign>
                         <span>"Kind"</span>
-                        <select data-testid="events-kind"
+                        <select
+                            data-testid="events-kind"
                             on:change=move |ev| {
                                 let chosen = event_target_value(&ev);
                                 kind.set(KINDS.contains(&chosen.as_str()).then_some(chosen));
-                            }>
+                            }
+                        >
                             <option value="all">"all"</option>
                             {KINDS.map(|k| view! { <option value=k>{k}</option> }).collect_view()}
                         </select>
@@ -124,8 +126,12 @@ fn Row(player: Player, client: Client, event: Arc<Event>, now: RwSignal<f64>) ->
     };
     view! {
         <li data-node=event.node data-kind=event.kind.name()>
-            <button class="bare" type="button" title=format!("{}: show this moment", exact(at))
-                on:click=move |_| player.look_at_event(&chosen)>
+            <button
+                class="bare"
+                type="button"
+                title=format!("{}: show this moment", exact(at))
+                on:click=move |_| player.look_at_event(&chosen)
+            >
                 <time>{when}</time>
             </button>
             <span class="from">{who}</span>

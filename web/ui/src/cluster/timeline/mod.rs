@@ -165,19 +165,43 @@ pub fn Timeline(player: Player, time: View, dots: RwSignal<Option<Dots>>) -> imp
     view! {
         <section class="timeline" aria-labelledby="timeline-title" node_ref=panel>
             <div class="head">
-                <h3 id="timeline-title">{move || if has_dots.get() { "Each write's latency" } else { "This page's writes" }}</h3>
-                <span class="count" hidden=move || !has_dots.get()>"last 15 s of trials"</span>
+                <h3 id="timeline-title">
+                    {move || if has_dots.get() { "Each write's latency" } else { "This page's writes" }}
+                </h3>
+                <span class="count" hidden=move || !has_dots.get()>
+                    "last 15 s of trials"
+                </span>
                 <div class="zooms" role="group" aria-label="Visible time span">
-                    <button type="button" hidden=move || !has_trials.get() aria-pressed=move || has_dots.get().to_string() on:click=move |_| wants_dots.set(true)>"Trials"</button>
-                    {Zoom::ALL.map(|it| view! {
-                        <button type="button" data-testid=it.hook() on:click=move |_| { wants_dots.set(false); zoom.set(it); }
-                            aria-pressed=move || (zoom.get() == it && !has_dots.get()).to_string()>
-                            {it.label()}
-                        </button>
-                    }).collect_view()}
+                    <button
+                        type="button"
+                        hidden=move || !has_trials.get()
+                        aria-pressed=move || has_dots.get().to_string()
+                        on:click=move |_| wants_dots.set(true)
+                    >
+                        "Trials"
+                    </button>
+                    {Zoom::ALL
+                        .map(|it| {
+                            view! {
+                                <button
+                                    type="button"
+                                    data-testid=it.hook()
+                                    on:click=move |_| {
+                                        wants_dots.set(false);
+                                        zoom.set(it);
+                                    }
+                                    aria-pressed=move || (zoom.get() == it && !has_dots.get()).to_string()
+                                >
+                                    {it.label()}
+                                </button>
+                            }
+                        })
+                        .collect_view()}
                 </div>
             </div>
-            <Show when=move || has_dots.get()><WriteDots dots /></Show>
+            <Show when=move || has_dots.get()>
+                <WriteDots dots />
+            </Show>
             <div class="plot" hidden=has_dots>
                 <Bands bands />
                 <Charts picture />

@@ -30,14 +30,22 @@ pub fn RunBar(player: Player) -> impl IntoView {
         <Show when=move || player.shown.viewing.get()>
             <div class="run" role="region" aria-label="A saved run is shown" data-testid="run">
                 <p>
-                    <strong role="status" data-testid="run-about">{about}</strong>
+                    <strong role="status" data-testid="run-about">
+                        {about}
+                    </strong>
                     <span class="hint" title=settings>
-                        " Shown: "<span data-testid="run-moment">{moment}</span>
+                        " Shown: "
+                        <span data-testid="run-moment">{moment}</span>
                         ". Read-only."
                     </span>
                 </p>
-                <button class:primary=move || !player.shown.foreign.get() type="button" data-testid="close-run" node_ref=back
-                    on:click=close>
+                <button
+                    class:primary=move || !player.shown.foreign.get()
+                    type="button"
+                    data-testid="close-run"
+                    node_ref=back
+                    on:click=close
+                >
                     {move || if player.shown.foreign.get() { "Close" } else { "Back to the live cluster" }}
                 </button>
             </div>

@@ -19,14 +19,25 @@ pub fn RunChoice(client: Client, virtual_time: VirtualTime) -> impl IntoView {
         let (current, runs) = runs.get();
         let option = |run: RunName| {
             let is_current = run.number == current;
-            view! { <option value=run.number.to_string() selected=is_current>{name(&run)}</option> }
+            view! {
+                <option value=run.number.to_string() selected=is_current>
+                    {name(&run)}
+                </option>
+            }
         };
         runs.into_iter().map(option).collect_view()
     };
     view! {
-        <select class="run-choice" data-testid="run" aria-label="Run" hidden=move || runs.with(|(_, runs)| runs.len() < 2)
+        <select
+            class="run-choice"
+            data-testid="run"
+            aria-label="Run"
+            hidden=move || runs.with(|(_, runs)| runs.len() < 2)
             title="An action in the past begins a new run. The old one is kept."
-            on:change=move |event| open(event_target_value(&event))>{options}</select>
+            on:change=move |event| open(event_target_value(&event))
+        >
+            {options}
+        </select>
     }
 }
 
@@ -47,7 +58,15 @@ pub fn ContinueHere(player: Player, client: Client) -> impl IntoView {
         }
     };
     view! {
-        <button type="button" class="primary continue-here" data-testid="continue-here" hidden=move || !shown.get() on:click=go
-            title="Goes back to this moment. The old run is kept.">"Continue here"</button>
+        <button
+            type="button"
+            class="primary continue-here"
+            data-testid="continue-here"
+            hidden=move || !shown.get()
+            on:click=go
+            title="Goes back to this moment. The old run is kept."
+        >
+            "Continue here"
+        </button>
     }
 }

@@ -119,13 +119,27 @@ pub fn Scrub(player: Player, picture: RwSignal<Picture>, summary: Memo<Summary>)
         }
     });
     view! {
-        <div class="scrub" id=SLIDER role="slider" tabindex="0" aria-label="Moment shown"
-            data-testid=SLIDER node_ref=drag.area use:own_swipes
-            aria-valuemin="0" aria-valuemax=until aria-valuenow=value aria-valuetext=text
+        <div
+            class="scrub"
+            id=SLIDER
+            role="slider"
+            tabindex="0"
+            aria-label="Moment shown"
+            data-testid=SLIDER
+            node_ref=drag.area
+            use:own_swipes
+            aria-valuemin="0"
+            aria-valuemax=until
+            aria-valuenow=value
+            aria-valuetext=text
             title="Click or drag to look back. Page Up and Page Down go from event to event"
-            on:pointerdown=move |event| drag.press(&event) on:pointermove=move |event| drag.point(&event)
-            on:pointerup=move |event| drag.release(&event) on:pointercancel=move |_| drag.end()
-            on:pointerleave=move |_| drag.pointed.set(None) on:keydown=keys></div>
+            on:pointerdown=move |event| drag.press(&event)
+            on:pointermove=move |event| drag.point(&event)
+            on:pointerup=move |event| drag.release(&event)
+            on:pointercancel=move |_| drag.end()
+            on:pointerleave=move |_| drag.pointed.set(None)
+            on:keydown=keys
+        ></div>
         <Moments player picture drag />
     }
 }
@@ -165,10 +179,17 @@ pub fn Pointer(player: Player, picture: RwSignal<Picture>) -> impl IntoView {
         })
     };
     view! {
-        <div class="scrub" aria-hidden="true" node_ref=drag.area use:own_swipes
-            on:pointerdown=move |event| drag.press(&event) on:pointermove=move |event| drag.point(&event)
-            on:pointerup=move |event| drag.release(&event) on:pointercancel=move |_| drag.end()
-            on:pointerleave=move |_| drag.pointed.set(None)>
+        <div
+            class="scrub"
+            aria-hidden="true"
+            node_ref=drag.area
+            use:own_swipes
+            on:pointerdown=move |event| drag.press(&event)
+            on:pointermove=move |event| drag.point(&event)
+            on:pointerup=move |event| drag.release(&event)
+            on:pointercancel=move |_| drag.end()
+            on:pointerleave=move |_| drag.pointed.set(None)
+        >
             {grid}
         </div>
         <Moments player picture drag />

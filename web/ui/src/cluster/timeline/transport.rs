@@ -121,7 +121,13 @@ pub fn Transport(
         } else {
             SPEEDS
         };
-        let option = |value: &&'static str| view! { <option value=*value prop:selected=tabraft::decimal::parse(value) == Some(speed.get())>{format!("{value}×")}</option> };
+        let option = |value: &&'static str| {
+            view! {
+                <option value=*value prop:selected=tabraft::decimal::parse(value) == Some(speed.get())>
+                    {format!("{value}×")}
+                </option>
+            }
+        };
         all.iter().map(option).collect_view()
     };
     let (name, is_present) = (
@@ -147,25 +153,53 @@ pub fn Transport(
     );
     view! {
         <div class="transport" class:idle=is_new role="group" aria-label="Move through time">
-            <button class="quiet" type="button" data-testid=move || name(0) aria-label=before title=before on:click=move |_| go(false)>
+            <button
+                class="quiet"
+                type="button"
+                data-testid=move || name(0)
+                aria-label=before
+                title=before
+                on:click=move |_| go(false)
+            >
                 <Icon path=|| "M3 3h2v10H3zM13 3v10L6 8z" />
             </button>
-            <button class="quiet" type="button" data-testid=move || name(1) title=verb data-claims=move || format!("{:?}", replay.offered()) on:click=toggle
-                aria-disabled=move || (is_present() && replay.offered().is_none()).then_some("true")>
+            <button
+                class="quiet"
+                type="button"
+                data-testid=move || name(1)
+                title=verb
+                data-claims=move || format!("{:?}", replay.offered())
+                on:click=toggle
+                aria-disabled=move || (is_present() && replay.offered().is_none()).then_some("true")
+            >
                 <Icon path=move || if plays.get() { "M4 2h3v12H4zM9 2h3v12H9z" } else { "M4 2l10 6-10 6z" } />
                 <span class="unseen">{verb}</span>
             </button>
-            <button class="quiet" type="button" data-testid=move || name(2) aria-label=after title=after class:idle=is_present on:click=move |_| go(true)>
+            <button
+                class="quiet"
+                type="button"
+                data-testid=move || name(2)
+                aria-label=after
+                title=after
+                class:idle=is_present
+                on:click=move |_| go(true)
+            >
                 <Icon path=|| "M11 3h2v10h-2zM3 3v10l7-5z" />
             </button>
-            <select data-testid="speed" aria-label="Speed" class:idle=is_present on:change=choose>{options}</select>
+            <select data-testid="speed" aria-label="Speed" class:idle=is_present on:change=choose>
+                {options}
+            </select>
         </div>
     }
 }
 
 #[component]
 fn Icon(path: impl Fn() -> &'static str + Send + Sync + 'static) -> impl IntoView {
-    view! { <svg viewBox="0 0 16 16" aria-hidden="true"><path d=path></path></svg> }
+    view! {
+        <svg viewBox="0 0 16 16" aria-hidden="true">
+            <path d=path></path>
+        </svg>
+    }
 }
 
 /// Returns the switch that shows one recorded moment after the other.

@@ -48,7 +48,9 @@ pub fn Findings(player: Player, selection: EntrySelection) -> impl IntoView {
     view! {
         <section class="guide verdict" aria-label="What the checks say" data-testid="trace-verdict">
             {verdict}
-            <p class="line" role="status" data-testid="trace-line">{line}</p>
+            <p class="line" role="status" data-testid="trace-line">
+                {line}
+            </p>
         </section>
     }
 }
@@ -90,7 +92,11 @@ fn view(
         shown.get().map(|it| {
             view! {
                 <p data-testid="trace-why">{it.demand}</p>
-                <p class="hint" data-testid="trace-causes">"Usual causes: "{it.causes}"."</p>
+                <p class="hint" data-testid="trace-causes">
+                    "Usual causes: "
+                    {it.causes}
+                    "."
+                </p>
             }
         })
     };
@@ -107,14 +113,23 @@ fn view(
         <h2 data-testid="trace-headline">{move || with_code(&headline())}</h2>
         <div class="page" role="region" tabindex="0" aria-label="Findings">
             {why}
-            {began.map(|it| view! { <h3>"It began here"</h3><ol data-testid="trace-began">{it}</ol> })}
+            {began
+                .map(|it| {
+                    view! {
+                        <h3>"It began here"</h3>
+                        <ol data-testid="trace-began">{it}</ol>
+                    }
+                })}
             {list("Not checked", &questions)}
             {list("The test says", &verdict.failures)}
-            {(!found.is_empty()).then(|| view! {
-                <h3>"All findings"</h3>
-                <ol>{found}</ol>
-                {(more > 0).then(|| view! { <p class="hint">{format!("… and {more} more")}</p> })}
-            })}
+            {(!found.is_empty())
+                .then(|| {
+                    view! {
+                        <h3>"All findings"</h3>
+                        <ol>{found}</ol>
+                        {(more > 0).then(|| view! { <p class="hint">{format!("… and {more} more")}</p> })}
+                    }
+                })}
             {list("Remarks", &verdict.remarks)}
         </div>
     }
@@ -125,7 +140,12 @@ fn list(title: &'static str, sentences: &[String]) -> impl IntoView + use<> {
         .iter()
         .map(|it| view! { <li>{capital(it)}</li> })
         .collect();
-    (!items.is_empty()).then(|| view! { <h3>{title}</h3><ol class="remarks">{items}</ol> })
+    (!items.is_empty()).then(|| {
+        view! {
+            <h3>{title}</h3>
+            <ol class="remarks">{items}</ol>
+        }
+    })
 }
 
 fn line(
@@ -142,7 +162,9 @@ fn line(
     };
     view! {
         <li>
-            <button type="button" title="Show this moment" on:click=go>{with_code(&what)}</button>
+            <button type="button" title="Show this moment" on:click=go>
+                {with_code(&what)}
+            </button>
         </li>
     }
 }

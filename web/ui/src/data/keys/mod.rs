@@ -58,15 +58,22 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
     view! {
         <section class="keys" aria-labelledby="keys-title" node_ref=panel>
             <div class="head">
-                <h2 class="unseen" id="keys-title">"All keys"</h2>
+                <h2 class="unseen" id="keys-title">
+                    "All keys"
+                </h2>
                 <span class="count">{count}</span>
                 <AsOf shown />
             </div>
             <div class="choosers">
                 <label class="grow">
                     <span>"Prefix"</span>
-                    <input class="data" data-testid=Control::PrefixField.test_id() bind:value=prefix spellcheck="false"
-                        autocapitalize="off" />
+                    <input
+                        class="data"
+                        data-testid=Control::PrefixField.test_id()
+                        bind:value=prefix
+                        spellcheck="false"
+                        autocapitalize="off"
+                    />
                 </label>
                 <ReplicaChooser controls choice of="keys" idle=looks_back is_always_stale=shown.capabilities.time />
             </div>
@@ -77,9 +84,7 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
                         <tr>
                             <th scope="col">"Key"</th>
                             <th scope="col">"Value"</th>
-                            {move || compares.get().then(|| view! {
-                                <th scope="col">"Other nodes"</th>
-                            })}
+                            {move || compares.get().then(|| view! { <th scope="col">"Other nodes"</th> })}
                         </tr>
                     </thead>
                     <tbody>
@@ -92,7 +97,14 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
             <p class="told" data-testid="keys-told" data-claims=move || source.past_claim()>
                 {move || match remark.get() {
                     Ok(remark) => visible_text::sentence(&remark),
-                    Err(error) => view! { {error.message} " " <code translate="no">{error.code.name()}</code> }.into_any(),
+                    Err(error) => {
+                        view! {
+                            {error.message}
+                            " "
+                            <code translate="no">{error.code.name()}</code>
+                        }
+                            .into_any()
+                    }
                 }}
             </p>
         </section>
@@ -110,8 +122,12 @@ fn Comparison(source: KeySource) -> impl IntoView {
                 <input type="checkbox" data-testid="keys-compare" bind:checked=compares />
                 <span>"Mark differences between nodes"</span>
             </label>
-            <p class="told" class:bad=move || said.with(|it| it.1) data-testid="keys-compared"
-                hidden=move || !compares.get()>
+            <p
+                class="told"
+                class:bad=move || said.with(|it| it.1)
+                data-testid="keys-compared"
+                hidden=move || !compares.get()
+            >
                 {move || said.with(|it| it.0.clone())}
             </p>
         </div>
@@ -145,8 +161,9 @@ fn Row(rows: Memo<Vec<Marked>>, place: usize, compares: RwSignal<bool>) -> impl 
             <th scope="row" translate="no" title=move || of(|it| invisible::plain(&it.pair.key))>
                 {shown_key}
             </th>
-            <td translate=move || there().then_some("no")
-                title=move || of(|it| invisible::plain(&it.pair.value))>{shown_value}</td>
+            <td translate=move || there().then_some("no") title=move || of(|it| invisible::plain(&it.pair.value))>
+                {shown_value}
+            </td>
             {move || compares.get().then(|| view! { <Marks row /> })}
         </tr>
     }

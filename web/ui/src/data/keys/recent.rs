@@ -91,27 +91,52 @@ pub fn RecentKeys(shown: Shown, source: KeySource, list: KeyList) -> impl IntoVi
         view! { <KeyRow shown source key row pressed=list.pressed /> }
     };
     view! {
-        <section class="recent" aria-labelledby="recent-title" class:empty=move || count.get() == 0 && newest.with(Vec::is_empty)>
+        <section
+            class="recent"
+            aria-labelledby="recent-title"
+            class:empty=move || count.get() == 0 && newest.with(Vec::is_empty)
+        >
             <div class="head">
                 <h2 id="recent-title">"Keys"</h2>
                 <span class="count">{move || caption(count.get())}</span>
-                <button class="quiet" type="button" data-testid="all-keys"
-                    on:click=move |_| go_to_later(selector(&Control::PrefixField))>"All keys"</button>
+                <button
+                    class="quiet"
+                    type="button"
+                    data-testid="all-keys"
+                    on:click=move |_| go_to_later(selector(&Control::PrefixField))
+                >
+                    "All keys"
+                </button>
             </div>
-            <ul data-testid="recent-keys" aria-labelledby="recent-title" node_ref=rows
-                on:pointerenter=move |_| on_pointer(true) on:pointerleave=move |_| on_pointer(false)
-                on:focusin=move |_| note_use(focused()) on:focusout=on_focus_out>
+            <ul
+                data-testid="recent-keys"
+                aria-labelledby="recent-title"
+                node_ref=rows
+                on:pointerenter=move |_| on_pointer(true)
+                on:pointerleave=move |_| on_pointer(false)
+                on:focusin=move |_| note_use(focused())
+                on:focusout=on_focus_out
+            >
                 <For each=move || places.get().keys key=String::clone children=item />
                 <Show when=move || !places.read().test_keys.is_empty() && !shown.is_past()>
                     <li class="test-keys">
                         "Test keys: "
-                        <button class="link" type="button" data-testid="delete-test-keys" title="Deletes the keys that loads and speed tests have written"
-                            on:click=move |_| action.run(source.delete_test_keys())>"Delete them"</button>
-                        <ActionMessage action />
+                        <button
+                            class="link"
+                            type="button"
+                            data-testid="delete-test-keys"
+                            title="Deletes the keys that loads and speed tests have written"
+                            on:click=move |_| action.run(source.delete_test_keys())
+                        >
+                            "Delete them"
+                        </button> <ActionMessage action />
                     </li>
                 </Show>
                 <For each=move || places.get().test_keys key=String::clone children=item />
-                {move || (newest.with(Vec::len) >= LISTED && count.get() > LISTED as u64).then(|| view! { <li data-testid="more-keys">"… and more in All keys"</li> })}
+                {move || {
+                    (newest.with(Vec::len) >= LISTED && count.get() > LISTED as u64)
+                        .then(|| view! { <li data-testid="more-keys">"… and more in All keys"</li> })
+                }}
             </ul>
         </section>
     }
@@ -154,7 +179,11 @@ fn KeyRow(
     let is_gone = move || row.read().is_none();
     let disabled = move || is_gone().then_some("true");
     let value = move || match &*row.read() {
-        Some(row) => view! { " = "{visible_text::data(&row.value)} }.into_any(),
+        Some(row) => view! {
+            " = "
+            {visible_text::data(&row.value)}
+        }
+        .into_any(),
         None if shown.is_past() => {
             view! { <small translate="yes">"not listed at this moment"</small> }.into_any()
         }
@@ -162,12 +191,30 @@ fn KeyRow(
     };
     view! {
         <li class:gone=is_gone>
-            <button class="bare" type="button" translate="no" data-testid=format!("edit-key-{key}") title=title
-                aria-disabled=disabled on:click=press(false)>
-                <b><span>{visible_text::data(&key)}</span></b>{value}
+            <button
+                class="bare"
+                type="button"
+                translate="no"
+                data-testid=format!("edit-key-{key}")
+                title=title
+                aria-disabled=disabled
+                on:click=press(false)
+            >
+                <b>
+                    <span>{visible_text::data(&key)}</span>
+                </b>
+                {value}
             </button>
-            <button class="quiet delete" type="button" data-testid=format!("delete-key-{key}") aria-label=format!("Delete {name}") title="Delete this key"
-                hidden=move || shown.is_past() aria-disabled=disabled on:click=press(true)></button>
+            <button
+                class="quiet delete"
+                type="button"
+                data-testid=format!("delete-key-{key}")
+                aria-label=format!("Delete {name}")
+                title="Delete this key"
+                hidden=move || shown.is_past()
+                aria-disabled=disabled
+                on:click=press(true)
+            ></button>
         </li>
     }
 }

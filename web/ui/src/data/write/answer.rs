@@ -64,41 +64,77 @@ pub fn Answer(
     };
     view! {
         <div class="answer-place" tabindex="-1" node_ref=place style:height=kept_height>
-        // The result contains keys and values.
-        <div class="answer" translate="no" class:early=is_early class:stored=move || action.entry().is_some_and(|index| stored.get() == Some(index))>
-            <p class="remark" role="status" data-testid="key-remark">{move || remark.get().as_deref().map(visible_text::sentence)}</p>
-            <p class="waits" hidden=move || !is_early.get()>"At this moment, your last request has no answer yet."</p>
-            <ActionMessage action hook="result" />
-            <button class="link again" type="button" data-testid="undo-delete" title="Writes the deleted value again, unless the key has a new one"
-                hidden=move || deletes.undo_label().is_none() || action.is_waiting() || action.is_refused()
-                on:click=once_per_click(move || {
-                    focus_where_it_is(place.get_untracked().as_ref());
-                    form.undo_delete();
-                })>
-                {move || deletes.undo_label()}
-            </button>
-            <button class="link again" type="button" data-testid="send-again" title="Sends it to the leader, as a new command"
-                hidden=move || !shown.is_paper.get() || unanswered.read().is_none()
-                on:click=move |_| _ = unanswered.get_untracked().map(|write| form.put(write, None))>
-                "Send again"
-            </button>
-            {client.capabilities().logs.then(|| view! {
-                <button class="link" type="button" data-testid="steps-open" hidden=move || action.entry().is_none()
-                    title="Shows when each node received, stored and applied it"
-                    on:click=move |_| {
-                        if let Some(index) = untrack(|| action.entry()) {
-                            show_steps(index);
+            // The result contains keys and values.
+            <div
+                class="answer"
+                translate="no"
+                class:early=is_early
+                class:stored=move || action.entry().is_some_and(|index| stored.get() == Some(index))
+            >
+                <p class="remark" role="status" data-testid="key-remark">
+                    {move || remark.get().as_deref().map(visible_text::sentence)}
+                </p>
+                <p class="waits" hidden=move || !is_early.get()>
+                    "At this moment, your last request has no answer yet."
+                </p>
+                <ActionMessage action hook="result" />
+                <button
+                    class="link again"
+                    type="button"
+                    data-testid="undo-delete"
+                    title="Writes the deleted value again, unless the key has a new one"
+                    hidden=move || deletes.undo_label().is_none() || action.is_waiting() || action.is_refused()
+                    on:click=once_per_click(move || {
+                        focus_where_it_is(place.get_untracked().as_ref());
+                        form.undo_delete();
+                    })
+                >
+                    {move || deletes.undo_label()}
+                </button>
+                <button
+                    class="link again"
+                    type="button"
+                    data-testid="send-again"
+                    title="Sends it to the leader, as a new command"
+                    hidden=move || !shown.is_paper.get() || unanswered.read().is_none()
+                    on:click=move |_| _ = unanswered.get_untracked().map(|write| form.put(write, None))
+                >
+                    "Send again"
+                </button>
+                {client
+                    .capabilities()
+                    .logs
+                    .then(|| {
+                        view! {
+                            <button
+                                class="link"
+                                type="button"
+                                data-testid="steps-open"
+                                hidden=move || action.entry().is_none()
+                                title="Shows when each node received, stored and applied it"
+                                on:click=move |_| {
+                                    if let Some(index) = untrack(|| action.entry()) {
+                                        show_steps(index);
+                                    }
+                                }
+                            >
+                                "Show its messages"
+                            </button>
+                            <button
+                                class="link replays"
+                                type="button"
+                                data-testid="replay-write"
+                                title="Shows this write again, step by step"
+                                hidden=move || {
+                                    action.entry().is_none() || replay.offered() != Some(Topic::Write) || replay.is_on()
+                                }
+                                on:click=move |_| replay.send(ReplayInput::Open)
+                            >
+                                "Replay it"
+                            </button>
                         }
-                    }>
-                    "Show its messages"
-                </button>
-                <button class="link replays" type="button" data-testid="replay-write" title="Shows this write again, step by step"
-                    hidden=move || action.entry().is_none() || replay.offered() != Some(Topic::Write) || replay.is_on()
-                    on:click=move |_| replay.send(ReplayInput::Open)>
-                    "Replay it"
-                </button>
-            })}
-        </div>
+                    })}
+            </div>
         </div>
     }
 }

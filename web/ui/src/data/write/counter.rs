@@ -61,15 +61,34 @@ pub fn Counter(
             )
         })
     };
-    let bar = |outcome: Outcome| view! { <i class:waits=outcome.is_wait() class:skipped=outcome == Outcome::Skipped class:lost=outcome == Outcome::Lost></i> };
+    let bar = |outcome: Outcome| {
+        view! {
+            <i
+                class:waits=outcome.is_wait()
+                class:skipped=outcome == Outcome::Skipped
+                class:lost=outcome == Outcome::Lost
+            ></i>
+        }
+    };
     view! {
         <div class="counter" class:past=move || shown.is_past() data-testid="counter" data-claims=claims>
-            <button class="bare" type="button" role="switch" aria-checked=move || is_on.get().to_string() aria-disabled=move || action.disabled()
-                data-testid="keep-writing" title="Counts up once a second, and checks that no saved number is lost"
-                on:click=move |_| switch(!is_on.get_untracked())>"Keep writing"</button>
+            <button
+                class="bare"
+                type="button"
+                role="switch"
+                aria-checked=move || is_on.get().to_string()
+                aria-disabled=move || action.disabled()
+                data-testid="keep-writing"
+                title="Counts up once a second, and checks that no saved number is lost"
+                on:click=move |_| switch(!is_on.get_untracked())
+            >
+                "Keep writing"
+            </button>
             <Show when=move || { is_on.get() || !ledger.read().periods.is_empty() || ledger.read().saved > 0 }>
                 <b class=tone>{move || total(&ledger.read(), verdict.get())}</b>
-                <p class="seconds" aria-hidden="true">{move || bars(&ledger.read()).into_iter().map(bar).collect_view()}</p>
+                <p class="seconds" aria-hidden="true">
+                    {move || bars(&ledger.read()).into_iter().map(bar).collect_view()}
+                </p>
                 <p class="wait">{move || remark(&ledger.read(), browser::clock::wall_ms())}</p>
             </Show>
             <ActionMessage action />

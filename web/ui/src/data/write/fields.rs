@@ -37,16 +37,26 @@ pub fn KeyField(shown: Shown, key: RwSignal<String>, example: Example) -> impl I
         true
     });
     view! {
-        <input class="data" data-testid=Control::KeyField.test_id() aria-label="Key" placeholder="key" bind:value=key
-            data-unchosen=is_unchosen on:beforeinput=move |_| is_unchosen.set(false)
-            on:blur=move |_| is_unchosen.set(false) on:focus=move |_| example.enter()
+        <input
+            class="data"
+            data-testid=Control::KeyField.test_id()
+            aria-label="Key"
+            placeholder="key"
+            bind:value=key
+            data-unchosen=is_unchosen
+            on:beforeinput=move |_| is_unchosen.set(false)
+            on:blur=move |_| is_unchosen.set(false)
+            on:focus=move |_| example.enter()
             on:keydown:target=move |event| example.finish_click(|| event.target().select())
             on:click:target=move |event| {
                 let field = event.target();
                 is_unchosen.set(false);
                 example.click(&field.value(), move || field.select());
             }
-            node_ref=key_field spellcheck="false" autocapitalize="off" />
+            node_ref=key_field
+            spellcheck="false"
+            autocapitalize="off"
+        />
     }
 }
 
@@ -63,15 +73,26 @@ pub fn ValueField(
         value.update(|value| *value = edited(value, &field.value(), cursor));
     };
     view! {
-        <textarea class="data" rows="1" data-testid="value" aria-label="Value" placeholder="value" node_ref=field
-            title="Shift+Enter: new line" prop:value=move || field_text(&value.read()) on:keydown=submit_by_enter
+        <textarea
+            class="data"
+            rows="1"
+            data-testid="value"
+            aria-label="Value"
+            placeholder="value"
+            node_ref=field
+            title="Shift+Enter: new line"
+            prop:value=move || field_text(&value.read())
+            on:keydown=submit_by_enter
             on:keydown:target=move |event| example.finish_click(|| event.target().select())
-            on:focus=move |_| example.enter() on:input:target=move |event| on_input(event.target())
+            on:focus=move |_| example.enter()
+            on:input:target=move |event| on_input(event.target())
             on:click:target=move |event| {
                 let field = event.target();
                 example.click(&field.value(), move || field.select());
             }
-            spellcheck="false" autocapitalize="off"></textarea>
+            spellcheck="false"
+            autocapitalize="off"
+        ></textarea>
     }
 }
 
@@ -103,19 +124,33 @@ pub fn CompareAndSwap(form: Form) -> impl IntoView {
         }
     };
     view! {
-            <div class="swap">
-                <label>
-                    <span>"Expected value"</span>
-                    <textarea class="data" rows="1" data-testid="expected" bind:value=expected
-                        on:keydown=swap_by_enter disabled=move || absent.get() spellcheck="false"
-                        autocapitalize="off"></textarea>
-                </label>
-                <label class="check">
-                    <input type="checkbox" data-testid="expect-absent" bind:checked=absent on:keydown=swap_by_enter />
-                    <span>"Key must not exist"</span>
-                </label>
-                <button type="button" data-testid="cas" aria-disabled=move || form.action.disabled() on:click=move |_| swap()>"Compare and swap"</button>
-            </div>
+        <div class="swap">
+            <label>
+                <span>"Expected value"</span>
+                <textarea
+                    class="data"
+                    rows="1"
+                    data-testid="expected"
+                    bind:value=expected
+                    on:keydown=swap_by_enter
+                    disabled=move || absent.get()
+                    spellcheck="false"
+                    autocapitalize="off"
+                ></textarea>
+            </label>
+            <label class="check">
+                <input type="checkbox" data-testid="expect-absent" bind:checked=absent on:keydown=swap_by_enter />
+                <span>"Key must not exist"</span>
+            </label>
+            <button
+                type="button"
+                data-testid="cas"
+                aria-disabled=move || form.action.disabled()
+                on:click=move |_| swap()
+            >
+                "Compare and swap"
+            </button>
+        </div>
     }
 }
 

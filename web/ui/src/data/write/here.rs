@@ -67,14 +67,21 @@ pub fn WriteHere(
     let reason = Memo::new(move |_| action.is_waiting().then(|| node.with(reason_to_wait)));
     Effect::new(move |_| reason.get().map(|reason| action.advise(reason)));
     view! {
-        <form class="write-here" aria-label="Write to this node" autocomplete="off" on:input=move |_| action.forget_bad_argument()
+        <form
+            class="write-here"
+            aria-label="Write to this node"
+            autocomplete="off"
+            on:input=move |_| action.forget_bad_argument()
             on:submit=move |event| {
                 event.prevent_default();
                 put(node.read_untracked().id);
-            }>
+            }
+        >
             <KeyField shown key example=a_key />
             <ValueField value example=a_value />
-            <button type="submit" data-testid="put">"Write here"</button>
+            <button type="submit" data-testid="put">
+                "Write here"
+            </button>
         </form>
     }
 }

@@ -15,9 +15,15 @@ use view_model::text::bidi::isolated;
 pub fn Verdict(shown: Shown, verdict: RwSignal<Standing>) -> impl IntoView {
     let broken = move || verdict.with(|it| it.broken.is_some());
     view! {
-        <p class="judged" class:bad=broken hidden=move || (shown.is_past() || verdict.with(|it| it.operations + it.left_out == 0)) && !broken() data-testid="verdict"
-            data-claims=move || if broken() { "Broken" } else { "Linearizable" } aria-live="polite"
-            title="This tab's puts, gets, deletes and compare-and-swaps">
+        <p
+            class="judged"
+            class:bad=broken
+            hidden=move || (shown.is_past() || verdict.with(|it| it.operations + it.left_out == 0)) && !broken()
+            data-testid="verdict"
+            data-claims=move || if broken() { "Broken" } else { "Linearizable" }
+            aria-live="polite"
+            title="This tab's puts, gets, deletes and compare-and-swaps"
+        >
             {move || isolated(&verdict.with(sentence))}
         </p>
     }
@@ -36,7 +42,9 @@ pub fn History(client: Client) -> impl IntoView {
                  other tools."
             </p>
             <div class="acts">
-                <button type="button" data-testid="save-history" on:click=save>"Save history"</button>
+                <button type="button" data-testid="save-history" on:click=save>
+                    "Save history"
+                </button>
             </div>
             <ActionMessage action hook="history-told" />
         </div>

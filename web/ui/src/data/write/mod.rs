@@ -147,26 +147,60 @@ pub fn Write(
                 <Routed choice />
                 <Pace shown />
             </div>
-            <form on:keydown=move |event| is_tabbing.set_value(event.key() == "Tab") on:pointerdown=move |_| is_tabbing.set_value(false)
-                on:focusin=select_after_tab on:submit=put on:input=move |_| action.forget_bad_argument() autocomplete="off">
+            <form
+                on:keydown=move |event| is_tabbing.set_value(event.key() == "Tab")
+                on:pointerdown=move |_| is_tabbing.set_value(false)
+                on:focusin=select_after_tab
+                on:submit=put
+                on:input=move |_| action.forget_bad_argument()
+                autocomplete="off"
+            >
                 <div class="fields">
                     <KeyField shown key example=a_key />
                     <ValueField value example=a_value field=value_field />
-                    <button type="submit" data-testid=Control::WriteButton.test_id() aria-disabled=move || action.disabled()>"Write"</button>
-                    <button type="button" data-testid="get" aria-disabled=move || action.disabled() on:click=move |_| form.get()>"Read"</button>
-                    <button class="quiet" type="button" data-testid="write-more" aria-controls="write-panel"
-                        aria-expanded=move || more.get().to_string() on:click=move |_| more.update(|open| *open = !*open)>
+                    <button
+                        type="submit"
+                        data-testid=Control::WriteButton.test_id()
+                        aria-disabled=move || action.disabled()
+                    >
+                        "Write"
+                    </button>
+                    <button
+                        type="button"
+                        data-testid="get"
+                        aria-disabled=move || action.disabled()
+                        on:click=move |_| form.get()
+                    >
+                        "Read"
+                    </button>
+                    <button
+                        class="quiet"
+                        type="button"
+                        data-testid="write-more"
+                        aria-controls="write-panel"
+                        aria-expanded=move || more.get().to_string()
+                        on:click=move |_| more.update(|open| *open = !*open)
+                    >
                         "More"
                     </button>
                 </div>
                 <Answer form shown show_steps place=answer keeps_height=list.is_in_use />
-                <div id="write-panel" hidden=move || !more.get()><Later or=more>
-                    <div class="choosers">
-                        <button type="button" data-testid="delete" aria-disabled=move || action.disabled() on:click=move |_| form.delete_typed()>"Delete"</button>
-                        <ReplicaChooser controls choice of="write" />
-                    </div>
-                    <CompareAndSwap form />
-                </Later></div>
+                <div id="write-panel" hidden=move || !more.get()>
+                    <Later or=more>
+                        <div class="choosers">
+                            <button
+                                type="button"
+                                data-testid="delete"
+                                aria-disabled=move || action.disabled()
+                                on:click=move |_| form.delete_typed()
+                            >
+                                "Delete"
+                            </button>
+                            <ReplicaChooser controls choice of="write" />
+                        </div>
+                        <CompareAndSwap form />
+                    </Later>
+                </div>
             </form>
         </section>
     }
@@ -185,10 +219,16 @@ fn Routed(choice: Choice) -> impl IntoView {
         }
     };
     view! {
-        <button class="routed" type="button" data-testid="write-routed" hidden=move || words().is_empty()
+        <button
+            class="routed"
+            type="button"
+            data-testid="write-routed"
+            hidden=move || words().is_empty()
             title="Back to the leader and linearizable reads"
-            on:click=move |_| choice.reset()>
-            {words} " ✕"
+            on:click=move |_| choice.reset()
+        >
+            {words}
+            " ✕"
         </button>
     }
 }
@@ -204,8 +244,14 @@ fn Pace(shown: Shown) -> impl IntoView {
             .map_or("–".to_owned(), figures::duration)
     };
     view! {
-        <p class="pace" hidden=move || shown.pace().writes_per_s < 3.0 title="Writes by this tab in the last 3 seconds, and their median latency">
-            "last 3 s: "<span data-testid="rate">{rate}</span>" writes/s, "
+        <p
+            class="pace"
+            hidden=move || shown.pace().writes_per_s < 3.0
+            title="Writes by this tab in the last 3 seconds, and their median latency"
+        >
+            "last 3 s: "
+            <span data-testid="rate">{rate}</span>
+            " writes/s, "
             <span data-testid="latency">{median}</span>
         </p>
     }

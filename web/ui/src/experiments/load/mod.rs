@@ -113,10 +113,22 @@ pub fn Load(client: Client) -> impl IntoView {
             <form class="generator" on:submit=start autocomplete="off" aria-labelledby="load-title">
                 <Fields draft />
                 <div class="acts">
-                    <button class="primary" type="submit" data-testid="load-start"
-                        aria-disabled=move || runs.get().then_some("true").or_else(|| action.disabled())>"Start"</button>
-                    <button type="button" data-testid="load-stop" on:click=stop
-                        aria-disabled=move || (!runs.get()).then_some("true")>"Stop"</button>
+                    <button
+                        class="primary"
+                        type="submit"
+                        data-testid="load-start"
+                        aria-disabled=move || runs.get().then_some("true").or_else(|| action.disabled())
+                    >
+                        "Start"
+                    </button>
+                    <button
+                        type="button"
+                        data-testid="load-stop"
+                        on:click=stop
+                        aria-disabled=move || (!runs.get()).then_some("true")
+                    >
+                        "Stop"
+                    </button>
                 </div>
                 <Live figures />
                 <ActionMessage action hook="load-told" />
@@ -141,18 +153,27 @@ fn Fields(draft: Draft) -> impl IntoView {
             {chooser("Values", "load-size", sizes(&SIZES), draft.value_bytes)}
         </div>
         <p class="hint about">
-            "Leaves keys under "<code translate="no">"load/…"</code>
-            " and checks them for linearizability."
+            "Leaves keys under "<code translate="no">"load/…"</code> " and checks them for linearizability."
         </p>
         <fieldset class="choosers mix">
             <legend>"Mix in percent"</legend>
-            {OperationKind::ALL.into_iter().zip(draft.mix).map(|(kind, typed)| view! {
-                <label>
-                    <span>{label(kind)}</span>
-                    <input class="data few" inputmode="numeric" bind:value=typed
-                        data-testid=format!("load-{}", kind.name()) />
-                </label>
-            }).collect_view()}
+            {OperationKind::ALL
+                .into_iter()
+                .zip(draft.mix)
+                .map(|(kind, typed)| {
+                    view! {
+                        <label>
+                            <span>{label(kind)}</span>
+                            <input
+                                class="data few"
+                                inputmode="numeric"
+                                bind:value=typed
+                                data-testid=format!("load-{}", kind.name())
+                            />
+                        </label>
+                    }
+                })
+                .collect_view()}
         </fieldset>
     }
 }
@@ -172,15 +193,28 @@ fn Live(figures: RwSignal<Option<Figures>>) -> impl IntoView {
         figures.with(|it| it.as_ref().is_some_and(|it| it.running && is_behind(it)))
     });
     let fact = |name: &'static str, hook: &'static str, value: AnyView| {
-        view! { <div><dt>{name}</dt><dd translate="no" data-testid=hook>{value}</dd></div> }
+        view! {
+            <div>
+                <dt>{name}</dt>
+                <dd translate="no" data-testid=hook>
+                    {value}
+                </dd>
+            </div>
+        }
     };
     view! {
         <dl class="live" class:behind=move || behind.get()>
             <div class="rate">
                 <dt>"acknowledged per second "<span data-testid="load-wanted">{wanted}</span></dt>
-                <dd translate="no" data-testid="load-reached">{rate}</dd>
+                <dd translate="no" data-testid="load-reached">
+                    {rate}
+                </dd>
             </div>
-            {fact("median", "load-p50", of(|it| latencies(shown(it)).map_or("–".to_owned(), |[p50, _]| p50)).into_any())}
+            {fact(
+                "median",
+                "load-p50",
+                of(|it| latencies(shown(it)).map_or("–".to_owned(), |[p50, _]| p50)).into_any(),
+            )}
             {fact("p99", "load-p99", of(|it| latencies(shown(it)).map_or("–".to_owned(), |[_, p99]| p99)).into_any())}
             {fact("in flight", "load-under-way", of(|it| grouped(it.in_flight)).into_any())}
             {fact("acknowledged", "load-done", of(|it| grouped(it.acknowledged)).into_any())}

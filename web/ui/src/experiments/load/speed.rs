@@ -62,8 +62,12 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
                     {chooser("What", "speed-kind", kinds, kind)}
                     {chooser("In flight", "speed-in-flight", numbers(&OPS.map(|(many, _)| many)), in_flight)}
                     {chooser("Values", "speed-size", sizes(&SIZES), size)}
-                    <button type="button" data-testid="measure"
-                        aria-disabled=move || busy.get().then_some("true").or_else(|| action.disabled()) on:click=measure>
+                    <button
+                        type="button"
+                        data-testid="measure"
+                        aria-disabled=move || busy.get().then_some("true").or_else(|| action.disabled())
+                        on:click=measure
+                    >
                         "Run"
                     </button>
                 </div>
@@ -72,7 +76,11 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
                 "Writes keys under "<code translate="no">"bench/…"</code>
                 " and compares the speed with IndexedDB alone. "{BUILD}
             </p>
-            {move || measured.get().map(|(load, figures)| view! { <Bars load figures name=client.capabilities().words.measured /> })}
+            {move || {
+                measured
+                    .get()
+                    .map(|(load, figures)| view! { <Bars load figures name=client.capabilities().words.measured /> })
+            }}
             <ActionMessage action hook="speed-told" />
         </div>
     }
@@ -89,24 +97,44 @@ fn Bars(load: Load, figures: Figures, name: &'static str) -> impl IntoView {
             <thead>
                 <tr>
                     <th scope="col">"What"</th>
-                    <th scope="col" class="figure">"Per second"</th>
-                    <th scope="col" class="figure">"Median"</th>
-                    <th scope="col" class="figure">"p99"</th>
+                    <th scope="col" class="figure">
+                        "Per second"
+                    </th>
+                    <th scope="col" class="figure">
+                        "Median"
+                    </th>
+                    <th scope="col" class="figure">
+                        "p99"
+                    </th>
                     <td></td>
                 </tr>
             </thead>
             <tbody>
-                {rows.into_iter().map(|row| view! {
-                    <tr>
-                        <th scope="row">{row.what}</th>
-                        <td class="figure" translate="no">{grouped(row.per_second as u64)}</td>
-                        <td class="figure" translate="no">{duration(row.p50_ms)}</td>
-                        <td class="figure" translate="no">{row.p99_ms.map(duration)}</td>
-                        <td class="length">
-                            <span class="bar-of" style:width=format!("{:.1}%", 100.0 * row.per_second / most)></span>
-                        </td>
-                    </tr>
-                }).collect_view()}
+                {rows
+                    .into_iter()
+                    .map(|row| {
+                        view! {
+                            <tr>
+                                <th scope="row">{row.what}</th>
+                                <td class="figure" translate="no">
+                                    {grouped(row.per_second as u64)}
+                                </td>
+                                <td class="figure" translate="no">
+                                    {duration(row.p50_ms)}
+                                </td>
+                                <td class="figure" translate="no">
+                                    {row.p99_ms.map(duration)}
+                                </td>
+                                <td class="length">
+                                    <span
+                                        class="bar-of"
+                                        style:width=format!("{:.1}%", 100.0 * row.per_second / most)
+                                    ></span>
+                                </td>
+                            </tr>
+                        }
+                    })
+                    .collect_view()}
             </tbody>
         </table>
     }

@@ -81,7 +81,10 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
                 <b>{move || measuring.question.get().map(|(question, fault)| words::question(question, fault))}</b>
             </div>
             <BehaviourField measuring />
-            {Setting::live().filter(|setting| TIMING.contains(&setting.name)).map(|setting| view! { <SettingField controls setting form=FORM /> }).collect_view()}
+            {Setting::live()
+                .filter(|setting| TIMING.contains(&setting.name))
+                .map(|setting| view! { <SettingField controls setting form=FORM /> })
+                .collect_view()}
         </fieldset>
         <Start measuring shown is_locked only_writes />
         <Questions measuring shown is_locked />
@@ -163,14 +166,37 @@ fn Start(
     });
     view! {
         <div class="start">
-            <button class="primary" type="button" data-testid="measure-start" aria-disabled=move || action.disabled() on:click=once_per_click(press)>
+            <button
+                class="primary"
+                type="button"
+                data-testid="measure-start"
+                aria-disabled=move || action.disabled()
+                on:click=once_per_click(press)
+            >
                 {move || if measuring.runs() { "Stop" } else { "Start" }}
             </button>
-            <span class="hint run-stage"><span role="status" data-testid="measure-stage">{stage}</span><span data-testid="measure-estimate">{estimate}</span></span>
-            <button type="button" data-testid="measure-link" title="It opens this set-up, ready to start" hidden=is_locked on:click=copy_link>"Copy link"</button>
+            <span class="hint run-stage">
+                <span role="status" data-testid="measure-stage">
+                    {stage}
+                </span>
+                <span data-testid="measure-estimate">{estimate}</span>
+            </span>
+            <button
+                type="button"
+                data-testid="measure-link"
+                title="It opens this set-up, ready to start"
+                hidden=is_locked
+                on:click=copy_link
+            >
+                "Copy link"
+            </button>
             <div class="notes" role="group" aria-label="About this run" tabindex="0">
-                <p class="hint repairs" data-testid="measure-repairs" hidden=move || repair_notice.read().is_none()>{repair_notice}</p>
-                <Show when=move || only_writes.get()><MoveLeader measuring shown /></Show>
+                <p class="hint repairs" data-testid="measure-repairs" hidden=move || repair_notice.read().is_none()>
+                    {repair_notice}
+                </p>
+                <Show when=move || only_writes.get()>
+                    <MoveLeader measuring shown />
+                </Show>
                 <ActionMessage action hook="measure-told" />
                 <p class="hint method">{method}</p>
             </div>
@@ -199,9 +225,17 @@ fn Questions(measuring: Measuring, shown: Shown, is_locked: Memo<bool>) -> impl 
             }
         };
         view! {
-            <button class="link" type="button" data-testid=format!("question-{place}") aria-disabled=disabled title=estimate
+            <button
+                class="link"
+                type="button"
+                data-testid=format!("question-{place}")
+                aria-disabled=disabled
+                title=estimate
                 aria-current=move || (measuring.question.get() == Some((question, Fault::Crash))).then_some("true")
-                on:click=once_per_click(ask)>{words::question(question, Fault::Crash)}</button>
+                on:click=once_per_click(ask)
+            >
+                {words::question(question, Fault::Crash)}
+            </button>
         }
     };
     let start_by_hand = move || {
@@ -214,7 +248,15 @@ fn Questions(measuring: Measuring, shown: Shown, is_locked: Memo<bool>) -> impl 
         <div class="part questions">
             <h3>"Or start from a question"</h3>
             {Question::ALL.into_iter().enumerate().map(question).collect_view()}
-            <button class="link" type="button" data-testid="question-by-hand" aria-disabled=disabled on:click=once_per_click(start_by_hand)>"What if I close a tab myself?"</button>
+            <button
+                class="link"
+                type="button"
+                data-testid="question-by-hand"
+                aria-disabled=disabled
+                on:click=once_per_click(start_by_hand)
+            >
+                "What if I close a tab myself?"
+            </button>
         </div>
     }
 }
@@ -248,21 +290,64 @@ fn FailureFields(set_up: RwSignal<SetUp>, is_by_hand: Memo<bool>) -> impl IntoVi
             *field(&mut set_up.write()) = parse(&typed).map_err(ApiError::bad_argument)?;
             Ok(String::new())
         };
-        view! { <NumberField label hook unit=unit.to_owned() value=Memo::new(move |_| field(&mut set_up.get()).to_string()) apply /> }
+        view! {
+            <NumberField
+                label
+                hook
+                unit=unit.to_owned()
+                value=Memo::new(move |_| field(&mut set_up.get()).to_string())
+                apply
+            />
+        }
     };
     view! {
         <div class="failure">
             <select data-testid="measure-who" aria-label="Who fails" on:change=choose_who>
-                {subjects.map(|(who, label)| view! { <option value=who.map_or(SetUp::BY_HAND, Who::name) prop:selected=move || set_up.read().who == who>{label}</option> })}
+                {subjects
+                    .map(|(who, label)| {
+                        view! {
+                            <option
+                                value=who.map_or(SetUp::BY_HAND, Who::name)
+                                prop:selected=move || set_up.read().who == who
+                            >
+                                {label}
+                            </option>
+                        }
+                    })}
             </select>
             <select data-testid="measure-fault" aria-label="Fault" hidden=is_by_hand on:change=choose_fault>
-                {Fault::ALL.map(|fault| view! { <option value=fault.name() prop:selected=move || set_up.read().fault == fault>{words::verb(fault)}</option> })}
+                {Fault::ALL
+                    .map(|fault| {
+                        view! {
+                            <option value=fault.name() prop:selected=move || set_up.read().fault == fault>
+                                {words::verb(fault)}
+                            </option>
+                        }
+                    })}
             </select>
         </div>
-        <p class="hint" data-testid="measure-meaning">{move || words::meaning(if is_by_hand.get() { Fault::ClosedTab } else { set_up.read().fault })}</p>
+        <p class="hint" data-testid="measure-meaning">
+            {move || words::meaning(if is_by_hand.get() { Fault::ClosedTab } else { set_up.read().fault })}
+        </p>
         <Show when=move || !is_by_hand.get() fallback=|| view! { <div class="setting"></div> }>
-            <Show when=move || set_up.read().fault == Fault::SlowDisk>{number("Delay of each disk write", "measure-disk-delay", "ms", |set_up| &mut set_up.delay_ms, disk_delay_ms)}</Show>
-            {number("Trials", "measure-trials", "", |set_up| &mut set_up.trials, |typed| whole(typed, number::COUNT, &TRIALS))}
+            <Show when=move || {
+                set_up.read().fault == Fault::SlowDisk
+            }>
+                {number(
+                    "Delay of each disk write",
+                    "measure-disk-delay",
+                    "ms",
+                    |set_up| &mut set_up.delay_ms,
+                    disk_delay_ms,
+                )}
+            </Show>
+            {number(
+                "Trials",
+                "measure-trials",
+                "",
+                |set_up| &mut set_up.trials,
+                |typed| whole(typed, number::COUNT, &TRIALS),
+            )}
         </Show>
     }
 }
@@ -292,8 +377,17 @@ fn BehaviourField(measuring: Measuring) -> impl IntoView {
             <label>
                 <span>"Nodes behave like"</span>
                 <select data-testid="measure-behaviour" on:change=choose>
-                    {Behaviour::ALL.map(|behaviour| view! { <option value=behaviour.name() prop:selected=move || current.get() == Some(behaviour)>{behaviour.label()}</option> })}
-                    <option value="" hidden disabled prop:selected=move || current.get().is_none()>"Custom"</option>
+                    {Behaviour::ALL
+                        .map(|behaviour| {
+                            view! {
+                                <option value=behaviour.name() prop:selected=move || current.get() == Some(behaviour)>
+                                    {behaviour.label()}
+                                </option>
+                            }
+                        })}
+                    <option value="" hidden disabled prop:selected=move || current.get().is_none()>
+                        "Custom"
+                    </option>
                 </select>
             </label>
             <ActionMessage action />
@@ -321,7 +415,9 @@ fn MoveLeader(measuring: Measuring, shown: Shown) -> impl IntoView {
     view! {
         <p class="hint" hidden=move || !is_here()>
             "The leader runs in this tab, which must stay open. "
-            <button class="link" type="button" data-testid="measure-move" on:click=once_per_click(press)>"Move the leader to another tab"</button>
+            <button class="link" type="button" data-testid="measure-move" on:click=once_per_click(press)>
+                "Move the leader to another tab"
+            </button>
         </p>
         <ActionMessage action />
     }

@@ -180,18 +180,34 @@ pub fn Measure(
     view! {
         <PanelFrame panel=Panel::Measure viewing=shown.viewing tabs=title.into_any()>
             <div class="set-up" class:running=move || measuring.runs()>
-                {has_trials.then(|| view! {
-                    <Form measuring shown />
-                    <div class="part">
-                        <button class="quiet disclose" type="button" data-testid="load-open" aria-controls="load" aria-expanded=move || has_load.get().to_string()
-                            on:click=toggle_load>"Load and speed test"</button>
-                    </div>
-                })}
-                <div id="load" hidden=move || !has_load.get()><Load client /><Speed client measured=speed /></div>
+                {has_trials
+                    .then(|| {
+                        view! {
+                            <Form measuring shown />
+                            <div class="part">
+                                <button
+                                    class="quiet disclose"
+                                    type="button"
+                                    data-testid="load-open"
+                                    aria-controls="load"
+                                    aria-expanded=move || has_load.get().to_string()
+                                    on:click=toggle_load
+                                >
+                                    "Load and speed test"
+                                </button>
+                            </div>
+                        }
+                    })}
+                <div id="load" hidden=move || !has_load.get()>
+                    <Load client />
+                    <Speed client measured=speed />
+                </div>
             </div>
             <div class="results">
                 <Timeline player time dots />
-                <Show when=move || has_trials && is_open.get()><Results measuring /></Show>
+                <Show when=move || has_trials && is_open.get()>
+                    <Results measuring />
+                </Show>
             </div>
         </PanelFrame>
     }

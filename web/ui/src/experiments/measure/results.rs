@@ -46,13 +46,29 @@ pub fn Results(measuring: Measuring) -> impl IntoView {
     let is_empty = move || all.read().is_empty();
     view! {
         <div class="scroll" id="runs" role="group" aria-label="Results" tabindex="-1">
-            <p class="hint" hidden=move || !is_empty() || runs.get()>"No trials yet. Press Start, or choose a question."</p>
-            <For each=move || Vec::from_iter(groups.read().iter().map(|group| group.id)) key=|id| *id let:id><Run id groups measuring delete /></For>
+            <p class="hint" hidden=move || !is_empty() || runs.get()>
+                "No trials yet. Press Start, or choose a question."
+            </p>
+            <For each=move || Vec::from_iter(groups.read().iter().map(|group| group.id)) key=|id| *id let:id>
+                <Run id groups measuring delete />
+            </For>
             <div class="all-runs" hidden=is_empty>
-                <Show when=move || groups.read().get(1).is_some()><Save label="Save all" hook="save-all" groups /></Show>
-                <button class="quiet" type="button" data-testid="delete-rows" class:idle=runs on:click=move |_| is_asking.set(true)>"Clear…"</button>
+                <Show when=move || groups.read().get(1).is_some()>
+                    <Save label="Save all" hook="save-all" groups />
+                </Show>
+                <button
+                    class="quiet"
+                    type="button"
+                    data-testid="delete-rows"
+                    class:idle=runs
+                    on:click=move |_| is_asking.set(true)
+                >
+                    "Clear…"
+                </button>
             </div>
-            <Show when=move || is_asking.get()><Question text="Delete all rows?".to_owned() verb="Delete" hook="rows" answer /></Show>
+            <Show when=move || is_asking.get()>
+                <Question text="Delete all rows?".to_owned() verb="Delete" hook="rows" answer />
+            </Show>
         </div>
     }
 }
@@ -113,13 +129,24 @@ fn Run(
     view! {
         <article class="measured" data-testid="group">
             <div class="head">
-                <h3><button class="bare disclose" type="button" data-testid="group-title" aria-expanded=move || is_open.get().to_string()
-                    on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>{move || group.read().title.clone()}</button></h3>
+                <h3>
+                    <button
+                        class="bare disclose"
+                        type="button"
+                        data-testid="group-title"
+                        aria-expanded=move || is_open.get().to_string()
+                        on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)
+                    >
+                        {move || group.read().title.clone()}
+                    </button>
+                </h3>
                 <span class="count">{move || group.read().conditions.join(", ")}</span>
             </div>
-            <p  data-testid="group-answer">{answer}</p>
+            <p data-testid="group-answer">{answer}</p>
             <Show when=move || is_open.get()>
-                <RowTable group runs delete><Save label="Save" hook="save" groups=Memo::new(move |_| vec![group.get()]) /></RowTable>
+                <RowTable group runs delete>
+                    <Save label="Save" hook="save" groups=Memo::new(move |_| vec![group.get()]) />
+                </RowTable>
             </Show>
         </article>
     }
@@ -128,21 +155,32 @@ fn Run(
 #[component]
 fn Save(label: &'static str, hook: &'static str, groups: Memo<Vec<Group>>) -> impl IntoView {
     let action = ActionStatus::passing();
-    let button = move |name: &'static str,
-                       extension: &'static str,
-                       write: fn(&[Group]) -> String| {
-        let press = move || {
-            action.run_anyway(std::future::ready(save_text(
-                &format!("tabraft-measurements.{extension}"),
-                write(&groups.read_untracked()),
-            )))
+    let button =
+        move |name: &'static str, extension: &'static str, write: fn(&[Group]) -> String| {
+            let press = move || {
+                action.run_anyway(std::future::ready(save_text(
+                    &format!("tabraft-measurements.{extension}"),
+                    write(&groups.read_untracked()),
+                )))
+            };
+            view! {
+                <button
+                    type="button"
+                    data-testid=format!("{hook}-{extension}")
+                    aria-label=format!("{label}: {name}")
+                    on:click=once_per_click(press)
+                >
+                    {name}
+                </button>
+            }
         };
-        view! { <button type="button" data-testid=format!("{hook}-{extension}") aria-label=format!("{label}: {name}") on:click=once_per_click(press)>{name}</button> }
-    };
     view! {
         <div class="save">
             <ActionMessage action hook="rows-told" />
-            {label}{button("CSV", "csv", files::csv)}{button("Markdown", "md", files::markdown)}{button("SVG", "svg", files::svg)}
+            {label}
+            {button("CSV", "csv", files::csv)}
+            {button("Markdown", "md", files::markdown)}
+            {button("SVG", "svg", files::svg)}
         </div>
     }
 }

@@ -42,19 +42,39 @@ pub fn RowTable(
     let ticks = Memo::new(move |_| table.read().ticks.clone());
     view! {
         <table class="waits" data-testid="rows" aria-label=move || group.read().title.clone()>
-            <thead><tr>
-                <th scope="col"><span class="unseen">"fault"</span><span aria-hidden="true">{move || table.read().caption.clone()}</span></th>
-                <th scope="col" class="trials"><span class="unseen">"trials"</span>
-                    <div aria-hidden="true">{move || ticks.get().into_iter().map(|(x, label)| view! { <span style:left=format!("{x:.1}%")>{label}</span> }).collect_view()}</div>
-                </th>
-                {HEADS.map(|head| view! { <th scope="col">{head}</th> })}
-                <th scope="col"><span class="unseen">"delete"</span></th>
-            </tr></thead>
+            <thead>
+                <tr>
+                    <th scope="col">
+                        <span class="unseen">"fault"</span>
+                        <span aria-hidden="true">{move || table.read().caption.clone()}</span>
+                    </th>
+                    <th scope="col" class="trials">
+                        <span class="unseen">"trials"</span>
+                        <div aria-hidden="true">
+                            {move || {
+                                ticks
+                                    .get()
+                                    .into_iter()
+                                    .map(|(x, label)| view! { <span style:left=format!("{x:.1}%")>{label}</span> })
+                                    .collect_view()
+                            }}
+                        </div>
+                    </th>
+                    {HEADS.map(|head| view! { <th scope="col">{head}</th> })}
+                    <th scope="col">
+                        <span class="unseen">"delete"</span>
+                    </th>
+                </tr>
+            </thead>
             <tbody style=("--step", move || format!("{:.2}%", ticks.read().get(1).map_or(100.0, |(x, _)| *x)))>
-                <For each=move || Vec::from_iter(table.read().lines.iter().map(|line| line.id)) key=|id| *id let:id><Line id table chosen marked runs delete /></For>
+                <For each=move || Vec::from_iter(table.read().lines.iter().map(|line| line.id)) key=|id| *id let:id>
+                    <Line id table chosen marked runs delete />
+                </For>
             </tbody>
         </table>
-        <TrialDetails selected chosen runs>{children()}</TrialDetails>
+        <TrialDetails selected chosen runs>
+            {children()}
+        </TrialDetails>
     }
 }
 
@@ -88,12 +108,32 @@ fn Line(
             event.stop_propagation();
             chosen.set(Some((id, place)));
         };
-        view! { <i class:uncounted=!dot.counts class:beyond=dot.is_beyond class:chosen=own.get() == Some(place) style:left=format!("{:.1}%", dot.x) style=("--y", dot.y.to_string()) on:click=choose></i> }
+        view! {
+            <i
+                class:uncounted=!dot.counts
+                class:beyond=dot.is_beyond
+                class:chosen=own.get() == Some(place)
+                style:left=format!("{:.1}%", dot.x)
+                style=("--y", dot.y.to_string())
+                on:click=choose
+            ></i>
+        }
     };
     let figure = move |column: usize| move || line.read().figures[column].clone();
     view! {
         <tr class:chosen=move || own.get().is_some() on:click=move |_| chosen.set(Some((id, usize::MAX)))>
-            <th scope="row"><button class="bare" type="button" aria-label=move || line.read().label() aria-pressed=move || own.get().is_some().to_string()><b>{move || line.read().title.clone()}</b>" "<small>{move || line.read().details.clone()}</small></button></th>
+            <th scope="row">
+                <button
+                    class="bare"
+                    type="button"
+                    aria-label=move || line.read().label()
+                    aria-pressed=move || own.get().is_some().to_string()
+                >
+                    <b>{move || line.read().title.clone()}</b>
+                    " "
+                    <small>{move || line.read().details.clone()}</small>
+                </button>
+            </th>
             <td class="trials">
                 <span class="unseen">{move || line.read().trials}</span>
                 <div aria-hidden="true">
@@ -101,9 +141,26 @@ fn Line(
                     {move || line.read().median_x.map(|x| view! { <b style:left=format!("{x:.1}%")></b> })}
                 </div>
             </td>
-            {(0..LOST).map(|column| view! { <td class:asked=move || line.read().asked == column>{figure(column)}</td> }).collect_view()}
-            <td><span class=move || line.read().is_intact.map(|is_intact| if is_intact { "good" } else { "bad" })>{figure(LOST)}</span></td>
-            <td><button class="quiet" type="button" class:idle=runs aria-label=move || format!("Delete the row {} {}", line.read().title, line.read().details) title="Delete this row" on:click=once_per_click(move || delete.run(id))>"×"</button></td>
+            {(0..LOST)
+                .map(|column| view! { <td class:asked=move || line.read().asked == column>{figure(column)}</td> })
+                .collect_view()}
+            <td>
+                <span class=move || {
+                    line.read().is_intact.map(|is_intact| if is_intact { "good" } else { "bad" })
+                }>{figure(LOST)}</span>
+            </td>
+            <td>
+                <button
+                    class="quiet"
+                    type="button"
+                    class:idle=runs
+                    aria-label=move || format!("Delete the row {} {}", line.read().title, line.read().details)
+                    title="Delete this row"
+                    on:click=once_per_click(move || delete.run(id))
+                >
+                    "×"
+                </button>
+            </td>
         </tr>
     }
 }

@@ -50,7 +50,19 @@ pub fn TrialDetails(
     };
     let options = move || {
         let (row, current) = selected.get()?;
-        Some(row.trials.iter().enumerate().map(|(place, trial)| view! { <option value=place prop:selected=place == current>{words::trial(place, trial)}</option> }).collect_view())
+        Some(
+            row.trials
+                .iter()
+                .enumerate()
+                .map(|(place, trial)| {
+                    view! {
+                        <option value=place prop:selected=place == current>
+                            {words::trial(place, trial)}
+                        </option>
+                    }
+                })
+                .collect_view(),
+        )
     };
     let notes = move || {
         let (row, place) = selected.get()?;
@@ -68,10 +80,21 @@ pub fn TrialDetails(
                 <h3>{move || if election.get().is_some() { "Where the time went" } else { "The selected trial" }}</h3>
                 // A screen reader would jump to this list whenever a new trial changes it.
                 <Show when=move || !runs.get() fallback=move || view! { <span>{current}</span> }>
-                    <select aria-label="Trial of the selected row" data-testid="trial-choice" on:change=choose>{options}</select>
+                    <select aria-label="Trial of the selected row" data-testid="trial-choice" on:change=choose>
+                        {options}
+                    </select>
                 </Show>
-                <button class="link" type="button" data-testid="trial-replay" hidden=move || victory_ms().is_none()
-                    on:click=move |_| _ = untrack(victory_ms).map(|won_ms| replay.send(ReplayInput::OpenElection(won_ms)))>"Replay it"</button>
+                <button
+                    class="link"
+                    type="button"
+                    data-testid="trial-replay"
+                    hidden=move || victory_ms().is_none()
+                    on:click=move |_| {
+                        _ = untrack(victory_ms).map(|won_ms| replay.send(ReplayInput::OpenElection(won_ms)));
+                    }
+                >
+                    "Replay it"
+                </button>
                 {children()}
             </div>
             {move || election.get().map(parts)}
@@ -87,7 +110,21 @@ fn parts(election: Election) -> impl IntoView {
         (election.rest_ms, "until a write was saved"),
     ];
     view! {
-        <p class="shares" aria-hidden="true">{all.map(|(ms, _)| view! { <i style:flex-grow=ms.to_string()></i> })}</p>
-        <p class="parts">{all.map(|(ms, what)| view! { <span><b>{grouped(ms)}" ms"</b>" "{what}" "</span> })}</p>
+        <p class="shares" aria-hidden="true">
+            {all.map(|(ms, _)| view! { <i style:flex-grow=ms.to_string()></i> })}
+        </p>
+        <p class="parts">
+            {all
+                .map(|(ms, what)| {
+                    view! {
+                        <span>
+                            <b>{grouped(ms)}" ms"</b>
+                            " "
+                            {what}
+                            " "
+                        </span>
+                    }
+                })}
+        </p>
     }
 }

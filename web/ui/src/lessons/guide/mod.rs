@@ -121,13 +121,25 @@ pub fn Guide(
         let unknown = wanted
             .clone()
             .filter(|id| library.with(|all| !all.is_empty() && all.iter().all(|it| it.id != *id)));
-        unknown
-            .map(|id| view! { <p class="told bad" data-testid="unknown-experiment">{format!("There is no experiment “{id}”.")}</p> })
+        unknown.map(|id| {
+            view! {
+                <p class="told bad" data-testid="unknown-experiment">
+                    {format!("There is no experiment “{id}”.")}
+                </p>
+            }
+        })
     };
     let is_silent = Memo::new(move |_| player.shown.scene().is_some());
     view! {
-        <aside class="guide" id="experiments" aria-label="Guide" data-testid="guide" data-experiment=guide.experiment class:silent=is_silent
-            on:click:capture=guard_double_clicks()>
+        <aside
+            class="guide"
+            id="experiments"
+            aria-label="Guide"
+            data-testid="guide"
+            data-experiment=guide.experiment
+            class:silent=is_silent
+            on:click:capture=guard_double_clicks()
+        >
             <CutShort />
             {unknown}
             {children()}
@@ -136,7 +148,21 @@ pub fn Guide(
                     let next = library.with_untracked(|all| after(all, &it.id));
                     view! { <Lesson guide client controls player virtual_time it next begins /> }.into_any()
                 }
-                (None, _) => view! { <Welcome client controls guide has_opened_link shown=player.shown summary settings=client.cluster().page.settings() marked /> }.into_any(),
+                (None, _) => {
+                    view! {
+                        <Welcome
+                            client
+                            controls
+                            guide
+                            has_opened_link
+                            shown=player.shown
+                            summary
+                            settings=client.cluster().page.settings()
+                            marked
+                        />
+                    }
+                        .into_any()
+                }
             }}
             {player.shown.capabilities.time.then(|| view! { <Simulated player /> }.into_any())}
         </aside>
@@ -159,9 +185,7 @@ fn CutShort() -> impl IntoView {
     on_cleanup(move || changed.remove());
     view! {
         <div class="cut-short" role="status" data-testid="cut-short">
-            {move || title.get().map(|title| view! {
-                <p>{format!("Undoing the changes of “{title}”…")}</p>
-            })}
+            {move || title.get().map(|title| view! { <p>{format!("Undoing the changes of “{title}”…")}</p> })}
         </div>
     }
 }

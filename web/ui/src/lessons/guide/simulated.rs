@@ -29,8 +29,14 @@ pub fn Simulated(player: Player) -> impl IntoView {
         shown.simulation(|moment| Some(format!("Planted bug: {}", moment.bug.as_ref()?.mistake)))
     });
     view! {
-        <p class="stepped planted" data-testid="planted">{planted}</p>
-        <p class="stepped" role="status" data-testid="stepped" hidden=move || broken.with(Option::is_some)>{step}</p>
-        <p class="stepped bad" role="status" data-testid="broken">{broken}</p>
+        <p class="stepped planted" data-testid="planted">
+            {planted}
+        </p>
+        <p class="stepped" role="status" data-testid="stepped" hidden=move || broken.with(Option::is_some)>
+            {step}
+        </p>
+        <p class="stepped bad" role="status" data-testid="broken">
+            {broken}
+        </p>
     }
 }

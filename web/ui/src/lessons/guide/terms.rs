@@ -23,8 +23,12 @@ impl Terms {
             match term {
             None => text.to_owned().into_any(),
             Some(term) => view! {
-                <button class="bare defined" type="button" aria-expanded=move || (self.0.get() == Some(term)).to_string()
-                    on:click=move |_| self.0.update(|open| *open = (*open != Some(term)).then_some(term))>
+                <button
+                    class="bare defined"
+                    type="button"
+                    aria-expanded=move || (self.0.get() == Some(term)).to_string()
+                    on:click=move |_| self.0.update(|open| *open = (*open != Some(term)).then_some(term))
+                >
                     {text.to_owned()}
                 </button>
             }
@@ -40,11 +44,18 @@ impl Terms {
 
     pub fn definition(self) -> impl IntoView {
         let text = move || {
-            self.0
-                .get()
-                .and_then(meaning)
-                .map(|(word, meaning)| view! { <b>{word}</b>": "{meaning} })
+            self.0.get().and_then(meaning).map(|(word, meaning)| {
+                view! {
+                    <b>{word}</b>
+                    ": "
+                    {meaning}
+                }
+            })
         };
-        view! { <p class="definition" role="status" data-testid="definition">{text}</p> }
+        view! {
+            <p class="definition" role="status" data-testid="definition">
+                {text}
+            </p>
+        }
     }
 }

@@ -70,48 +70,104 @@ pub fn Welcome(
         false => "",
     };
     let form = move |it: Menu, label: &'static str| {
-        view! { <button class="opens-form" type="button" data-testid=Layer::Menu(it).opener().test_id() aria-haspopup="dialog" on:click=move |_| navigation.toggle_menu(it)>{label}</button> }
+        view! {
+            <button
+                class="opens-form"
+                type="button"
+                data-testid=Layer::Menu(it).opener().test_id()
+                aria-haspopup="dialog"
+                on:click=move |_| navigation.toggle_menu(it)
+            >
+                {label}
+            </button>
+        }
     };
     let has_started_over = shown.capabilities.time && is_reload();
     let copied = Some(settings.simulation.copy).filter(|name| !name.is_empty());
     view! {
         <div class="welcome" class:brief=move || !is_exercise() && !shown.capabilities.time>
             <div class="page" tabindex=move || (is_exercise() || hint.read().is_some()).then_some("0")>
-                {has_question.then_some(move || has_opened_link.get().then(|| view! { <Question question=settings.question.clone() answer=settings.answer.clone() /> }))}
-                <h2 class="intro" hidden=has_question>{title}</h2>
+                {has_question
+                    .then_some(move || {
+                        has_opened_link
+                            .get()
+                            .then(|| {
+                                view! { <Question question=settings.question.clone() answer=settings.answer.clone() /> }
+                            })
+                    })}
+                <h2 class="intro" hidden=has_question>
+                    {title}
+                </h2>
                 <p class="intro" hidden=is_exercise>
-                    "Raft keeps copies of your data in agreement, even when a machine fails. "{shown.capabilities.words.nodes}
+                    "Raft keeps copies of your data in agreement, even when a machine fails. "
+                    {shown.capabilities.words.nodes}
                 </p>
                 <div class="offers" hidden=is_exercise>
-                    <button class="primary main" type="button" data-testid="guide-me" on:click=move |_| guide.open(Some(first.to_owned()), true)>
+                    <button
+                        class="primary main"
+                        type="button"
+                        data-testid="guide-me"
+                        on:click=move |_| guide.open(Some(first.to_owned()), true)
+                    >
                         {label}
                     </button>
                     <SideBySide controls action hook="side-by-side" />
-                    <a class="button" data-testid="story" href="?story=raft" target="_blank" rel="noopener" on:click=move |event| follow_link(&event, client, guide, shown)>
+                    <a
+                        class="button"
+                        data-testid="story"
+                        href="?story=raft"
+                        target="_blank"
+                        rel="noopener"
+                        on:click=move |event| follow_link(&event, client, guide, shown)
+                    >
                         "New to Raft? Start from zero"
                     </a>
                 </div>
-                <p class="intro advice" class:hint=has_question hidden=move || advice().is_empty()>{advice}</p>
-                <p class="hint" data-testid="reloaded" hidden=!has_started_over>"The simulation started over when this page was reloaded."</p>
+                <p class="intro advice" class:hint=has_question hidden=move || advice().is_empty()>
+                    {advice}
+                </p>
+                <p class="hint" data-testid="reloaded" hidden=!has_started_over>
+                    "The simulation started over when this page was reloaded."
+                </p>
                 <div class="asides">
                     <ActionMessage action hook="welcome-told" />
-                    <p class="hint" data-testid="hint">{hint}</p>
-                    <Later><Remarks shown marked /></Later>
-                </div>
-                {copied.map(|name| view! {
-                    <p class="hint">
-                        <span hidden=move || !shown.simulation(|moment| moment.is_copy)>
-                            "This is a copy. Your real cluster keeps its data. "
-                        </span>
-                        <a class="real-cluster" data-testid="real-cluster" href=format!("?cluster={name}")>"Back to the real cluster"</a>
+                    <p class="hint" data-testid="hint">
+                        {hint}
                     </p>
-                })}
+                    <Later>
+                        <Remarks shown marked />
+                    </Later>
+                </div>
+                {copied
+                    .map(|name| {
+                        view! {
+                            <p class="hint">
+                                <span hidden=move || {
+                                    !shown.simulation(|moment| moment.is_copy)
+                                }>"This is a copy. Your real cluster keeps its data. "</span>
+                                <a class="real-cluster" data-testid="real-cluster" href=format!("?cluster={name}")>
+                                    "Back to the real cluster"
+                                </a>
+                            </p>
+                        }
+                    })}
             </div>
             <Show when=move || (is_exercise() || shown.capabilities.time) && !shown.viewing.get()>
-                <div class="exercise">{form(Menu::Logs, "Edit logs")}{form(Menu::Question, "Set a question")}
-                    {(has_question && shown.capabilities.time).then(|| view! {
-                        <button type="button" data-testid="start-over" title="Opens the link again, with its own logs and settings" on:click=|_| _ = window().location().reload()>"Start over"</button>
-                    })}
+                <div class="exercise">
+                    {form(Menu::Logs, "Edit logs")}{form(Menu::Question, "Set a question")}
+                    {(has_question && shown.capabilities.time)
+                        .then(|| {
+                            view! {
+                                <button
+                                    type="button"
+                                    data-testid="start-over"
+                                    title="Opens the link again, with its own logs and settings"
+                                    on:click=|_| _ = window().location().reload()
+                                >
+                                    "Start over"
+                                </button>
+                            }
+                        })}
                 </div>
             </Show>
         </div>
@@ -124,10 +180,22 @@ fn Question(question: String, answer: String) -> impl IntoView {
     let finish = move |_| spawn_local(exercises::finish(asked.clone()));
     view! {
         <h2>"This link's question"</h2>
-        <p class="typed" dir="auto" data-testid="question">{question}</p>
-        {(!answer.is_empty()).then(|| view! {
-            <details><summary data-testid="show-answer" on:click=finish>"Show its answer"</summary><p class="typed" dir="auto" data-testid="answer">{answer}</p></details>
-        })}
+        <p class="typed" dir="auto" data-testid="question">
+            {question}
+        </p>
+        {(!answer.is_empty())
+            .then(|| {
+                view! {
+                    <details>
+                        <summary data-testid="show-answer" on:click=finish>
+                            "Show its answer"
+                        </summary>
+                        <p class="typed" dir="auto" data-testid="answer">
+                            {answer}
+                        </p>
+                    </details>
+                }
+            })}
     }
 }
 

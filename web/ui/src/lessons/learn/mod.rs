@@ -34,8 +34,16 @@ fn before_fragment() -> Option<String> {
 #[component]
 pub fn LearnButton(guide: GuideState) -> impl IntoView {
     view! {
-        <button class="quiet" type="button" id="library-open" data-testid="experiments" aria-controls="learn" aria-haspopup="dialog"
-            aria-expanded=move || guide.lists.get().to_string() on:click=move |_| guide.lists.update(|open| *open = !*open)>
+        <button
+            class="quiet"
+            type="button"
+            id="library-open"
+            data-testid="experiments"
+            aria-controls="learn"
+            aria-haspopup="dialog"
+            aria-expanded=move || guide.lists.get().to_string()
+            on:click=move |_| guide.lists.update(|open| *open = !*open)
+        >
             "Learn"
         </button>
     }
@@ -44,7 +52,11 @@ pub fn LearnButton(guide: GuideState) -> impl IntoView {
 #[component]
 pub fn Learn(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
     guide.lists.set(before_fragment().is_some());
-    view! { <Later or=guide.lists><Dialog guide client shown /></Later> }
+    view! {
+        <Later or=guide.lists>
+            <Dialog guide client shown />
+        </Later>
+    }
 }
 
 #[component]
@@ -96,8 +108,16 @@ fn Dialog(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
     });
     let switch = move |(name, label): (&'static str, &'static str)| {
         view! {
-            <button class="quiet" type="button" data-testid=format!("learn-{name}") aria-controls=format!("learn-{name}")
-                aria-expanded=move || (view.get() == name).to_string() on:click=move |_| view.set(name)>{label}</button>
+            <button
+                class="quiet"
+                type="button"
+                data-testid=format!("learn-{name}")
+                aria-controls=format!("learn-{name}")
+                aria-expanded=move || (view.get() == name).to_string()
+                on:click=move |_| view.set(name)
+            >
+                {label}
+            </button>
         }
     };
     // This event comes late, so the dialog may be open again.
@@ -109,20 +129,47 @@ fn Dialog(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
         }
     };
     view! {
-        {move || was_opened.get().then(|| view! {
-            <link rel="stylesheet" href=files::address("learn.css") on:load=move |_| has_styles.set(true) on:error=move |_| has_styles.set(true) />
-        })}
+        {move || {
+            was_opened
+                .get()
+                .then(|| {
+                    view! {
+                        <link
+                            rel="stylesheet"
+                            href=files::address("learn.css")
+                            on:load=move |_| has_styles.set(true)
+                            on:error=move |_| has_styles.set(true)
+                        />
+                    }
+                })
+        }}
         // The page's shortcuts lead to what the dialog covers.
-        <dialog class="card raised learn" id="learn" data-testid="learn" aria-labelledby="learn-title" node_ref=dialog
-            on:close=closed on:click=click on:keydown=|event| event.stop_propagation()>
+        <dialog
+            class="card raised learn"
+            id="learn"
+            data-testid="learn"
+            aria-labelledby="learn-title"
+            node_ref=dialog
+            on:close=closed
+            on:click=click
+            on:keydown=|event| event.stop_propagation()
+        >
             <div class="head">
                 <h2 id="learn-title">"Learn Raft"</h2>
                 {[("course", "Course"), ("all", "All lessons")].map(switch)}
-                <button class="quiet" type="button" data-testid="learn-close" on:click=move |_| is_open.set(false)>"Close"</button>
+                <button class="quiet" type="button" data-testid="learn-close" on:click=move |_| is_open.set(false)>
+                    "Close"
+                </button>
             </div>
-            <p class="bad" role="alert">{catalog.error}</p>
-            <div class="topics" id="learn-course" hidden=move || view.get() != "course"><Topics catalog lessons follow is_open /></div>
-            <div class="sections" id="learn-all" hidden=move || view.get() != "all"><Sections guide lessons follow /></div>
+            <p class="bad" role="alert">
+                {catalog.error}
+            </p>
+            <div class="topics" id="learn-course" hidden=move || view.get() != "course">
+                <Topics catalog lessons follow is_open />
+            </div>
+            <div class="sections" id="learn-all" hidden=move || view.get() != "all">
+                <Sections guide lessons follow />
+            </div>
         </dialog>
     }
 }

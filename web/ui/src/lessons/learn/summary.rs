@@ -19,9 +19,23 @@ pub fn Summary(is_open: RwSignal<bool>) -> impl IntoView {
         <section class="course-end" data-testid="course-summary">
             <h3>"Raft in six rules"</h3>
             <ol>{RULES.map(|rule| view! { <li>{rule}</li> })}</ol>
-            <p>"Raft works while a majority of the nodes run and reach each other. It doesn't survive nodes that lie, or that forget what they have stored."</p>
-            <p>"Figure 2 of the paper has the exact rules: Diego Ongaro and John Ousterhout, "<a href=PAPER target="_blank" rel="noopener noreferrer">"In Search of an Understandable Consensus Algorithm"</a>"."</p>
-            <button class="primary next" type="button" data-testid="own-experiments" on:click=move |_| is_open.set(false)>"Break your own cluster"</button>
+            <p>
+                "Raft works while a majority of the nodes run and reach each other. It doesn't survive nodes that lie, or that forget what they have stored."
+            </p>
+            <p>
+                "Figure 2 of the paper has the exact rules: Diego Ongaro and John Ousterhout, "
+                <a href=PAPER target="_blank" rel="noopener noreferrer">
+                    "In Search of an Understandable Consensus Algorithm"
+                </a>"."
+            </p>
+            <button
+                class="primary next"
+                type="button"
+                data-testid="own-experiments"
+                on:click=move |_| is_open.set(false)
+            >
+                "Break your own cluster"
+            </button>
         </section>
     }
 }

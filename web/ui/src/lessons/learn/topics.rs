@@ -61,8 +61,24 @@ pub fn Topics(
         };
         view! {
             <li class:done=lesson.is_done>
-                <a class:next=is_next data-testid=format!("course-{}", lesson.name.replacen('=', "-", 1)) href=lesson.link.clone() target="_blank" rel="noopener" on:click=move |event| follow.run(event)>
-                    <i>{verb}</i>{words(&lesson)}{is_next.then(|| view! { <b class="button primary" data-testid="learn-continue">{offer}</b> })}
+                <a
+                    class:next=is_next
+                    data-testid=format!("course-{}", lesson.name.replacen('=', "-", 1))
+                    href=lesson.link.clone()
+                    target="_blank"
+                    rel="noopener"
+                    on:click=move |event| follow.run(event)
+                >
+                    <i>{verb}</i>
+                    {words(&lesson)}
+                    {is_next
+                        .then(|| {
+                            view! {
+                                <b class="button primary" data-testid="learn-continue">
+                                    {offer}
+                                </b>
+                            }
+                        })}
                 </a>
             </li>
         }
@@ -83,7 +99,10 @@ pub fn Topics(
                 <h3>{topic.title.clone()}</h3>
                 <p class="hint">{topic.about.clone()}</p>
                 <ul>{rows(&topic.path)}</ul>
-                <details hidden=topic.more.is_empty()><summary>{format!("More on this topic ({})", topic.more.len())}</summary><ul>{rows(&topic.more)}</ul></details>
+                <details hidden=topic.more.is_empty()>
+                    <summary>{format!("More on this topic ({})", topic.more.len())}</summary>
+                    <ul>{rows(&topic.more)}</ul>
+                </details>
             </section>
         }
     };
@@ -93,8 +112,15 @@ pub fn Topics(
         let done = Memo::new(move |_| path.iter().filter(|name| is_done(name)).count());
         let is_finished = Memo::new(move |_| done.get() == count);
         view! {
-            <button type="button" class:done=is_finished data-testid=format!("topic-{}", place + 1) aria-expanded=move || (open.get() == place).to_string() on:click=move |_| chosen.set(Some(place))>
-                <i>{move || if is_finished.get() { "✓".to_owned() } else { (place + 1).to_string() }}</i>{title}
+            <button
+                type="button"
+                class:done=is_finished
+                data-testid=format!("topic-{}", place + 1)
+                aria-expanded=move || (open.get() == place).to_string()
+                on:click=move |_| chosen.set(Some(place))
+            >
+                <i>{move || if is_finished.get() { "✓".to_owned() } else { (place + 1).to_string() }}</i>
+                {title}
                 <small>{move || (1..count).contains(&done.get()).then(|| format!("{} of {count}", done.get()))}</small>
             </button>
             {move || (open.get() == place).then(|| panel(&topic))}
@@ -103,8 +129,18 @@ pub fn Topics(
     view! {
         {move || catalog.course.get().0.into_iter().enumerate().map(topic).collect_view()}
         <Show when=move || !catalog.course.read().0.is_empty()>
-            <button type="button" data-testid="topic-summary" aria-expanded=move || (open.get() == SUMMARY).to_string() on:click=move |_| chosen.set(Some(SUMMARY))><i aria-hidden="true">"★"</i>"Summary"</button>
-            <Show when=move || open.get() == SUMMARY><Summary is_open /></Show>
+            <button
+                type="button"
+                data-testid="topic-summary"
+                aria-expanded=move || (open.get() == SUMMARY).to_string()
+                on:click=move |_| chosen.set(Some(SUMMARY))
+            >
+                <i aria-hidden="true">"★"</i>
+                "Summary"
+            </button>
+            <Show when=move || open.get() == SUMMARY>
+                <Summary is_open />
+            </Show>
         </Show>
     }
 }

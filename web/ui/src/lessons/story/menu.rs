@@ -22,8 +22,15 @@ pub fn close(reader: Reader) {
 pub fn NodeMenu(reader: Reader, id: u64, ring: StoredValue<Ring>) -> impl IntoView {
     let (body, width, height) = ring.with_value(|ring| (ring.body(id), ring.width, ring.height));
     view! {
-        <div class="story-node" class:lower={body.middle().y > height / 2.0} style=("--across", format!("{:.0}%", 100.0 * body.left / (width - body.right + body.left)))
-            style:left=rem(body.left) style:top=rem(body.top) style:width=rem(body.right - body.left) style:height=rem(body.bottom - body.top)>
+        <div
+            class="story-node"
+            class:lower={body.middle().y > height / 2.0}
+            style=("--across", format!("{:.0}%", 100.0 * body.left / (width - body.right + body.left)))
+            style:left=rem(body.left)
+            style:top=rem(body.top)
+            style:width=rem(body.right - body.left)
+            style:height=rem(body.bottom - body.top)
+        >
             <Choices reader id />
         </div>
     }
@@ -38,7 +45,11 @@ pub fn Choices(reader: Reader, id: u64) -> impl IntoView {
             close(reader);
             reader.choose(name.clone());
         };
-        view! { <button type="button" data-testid=hook on:click=choose>{label}</button> }
+        view! {
+            <button type="button" data-testid=hook on:click=choose>
+                {label}
+            </button>
+        }
     };
     let choices = move || {
         reader
@@ -62,7 +73,18 @@ pub fn Choices(reader: Reader, id: u64) -> impl IntoView {
     };
     let label = move || word!("node {id}", id = id);
     view! {
-        <button class="bare" type="button" aria-label=label aria-expanded=move || is_open().to_string() data-testid=Control::StoryNode(id).test_id() on:click=toggle></button>
-        <Show when=is_open><div class="card raised" role="group" aria-label=label>{choices}</div></Show>
+        <button
+            class="bare"
+            type="button"
+            aria-label=label
+            aria-expanded=move || is_open().to_string()
+            data-testid=Control::StoryNode(id).test_id()
+            on:click=toggle
+        ></button>
+        <Show when=is_open>
+            <div class="card raised" role="group" aria-label=label>
+                {choices}
+            </div>
+        </Show>
     }
 }

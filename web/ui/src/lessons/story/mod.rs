@@ -72,7 +72,17 @@ pub fn StoryPage(client: Client, link: StoryLink) -> impl IntoView {
     view! {
         <div class="story">
             <Notices client notices />
-            {move || page().unwrap_or_else(|| view! { <main class="story-message" role="status">"Loading tabraft…"</main> }.into_any())}
+            {move || {
+                page()
+                    .unwrap_or_else(|| {
+                        view! {
+                            <main class="story-message" role="status">
+                                "Loading tabraft…"
+                            </main>
+                        }
+                            .into_any()
+                    })
+            }}
         </div>
     }
 }
@@ -80,7 +90,9 @@ pub fn StoryPage(client: Client, link: StoryLink) -> impl IntoView {
 fn failure(why: String, offer: String, address: String) -> AnyView {
     view! {
         <main class="story-message">
-            <h1 role="alert" data-testid="story-error">{why}</h1>
+            <h1 role="alert" data-testid="story-error">
+                {why}
+            </h1>
             <a href=address>{offer}</a>
             <a href=course::learn_link()>"See all lessons"</a>
         </main>
@@ -110,7 +122,13 @@ fn Steps(reader: Reader) -> impl IntoView {
     let is_blank = RwSignal::new(false);
     input::listen(reader, is_blank, forward);
     let source = move || {
-        reader.step().source.map(|(address, label)| view! { <a href=address target="_blank" rel="noopener noreferrer">{label}</a> })
+        reader.step().source.map(|(address, label)| {
+            view! {
+                <a href=address target="_blank" rel="noopener noreferrer">
+                    {label}
+                </a>
+            }
+        })
     };
     let topic = move || {
         place.get().map(|place| {
@@ -138,16 +156,29 @@ fn Steps(reader: Reader) -> impl IntoView {
     };
     view! {
         <header>
-            <a class="brand" href=client::page::home::link() translate="no">"tabraft"</a>
+            <a class="brand" href=client::page::home::link() translate="no">
+                "tabraft"
+            </a>
             <Chapters reader topic=Signal::derive(topic) />
-            <a class="leave" href=course::learn_link() data-testid="story-leave">{word!("Leave")}</a>
+            <a class="leave" href=course::learn_link() data-testid="story-leave">
+                {word!("Leave")}
+            </a>
         </header>
         <main data-testid="story-step" data-claims=claims class:blank=is_blank>
             <div class="story-status">
-                <span data-testid="story-count">{move || word!("{number} of {all}", number = reader.place.get() + 1, all = reader.count())}</span>
+                <span data-testid="story-count">
+                    {move || word!("{number} of {all}", number = reader.place.get() + 1, all = reader.count())}
+                </span>
                 <strong data-testid="story-note">{move || reader.step().note}{source}</strong>
-                <button class="quiet" type="button" data-testid="story-replay" class:idle={move || reader.scene.read().frames.len() < 2}
-                    on:click=move |_| reader.show(0)>{move || if reader.is_playing() { word!("Playing") } else { word!("Replay") }}</button>
+                <button
+                    class="quiet"
+                    type="button"
+                    data-testid="story-replay"
+                    class:idle={move || reader.scene.read().frames.len() < 2}
+                    on:click=move |_| reader.show(0)
+                >
+                    {move || if reader.is_playing() { word!("Playing") } else { word!("Replay") }}
+                </button>
             </div>
             <Picture reader />
             <Text reader />
@@ -174,13 +205,26 @@ fn Chapters(reader: Reader, topic: Signal<Option<String>>) -> impl IntoView {
             )
         };
         view! {
-            <button class="bare" type="button" style=("--done", done) data-testid=format!("story-chapter-{}", start + 1) aria-current=move || (start..end).contains(&reader.place.get()).then_some("step")
-                on:click=move |_| reader.open(start, None, true)><span>{steps[start].chapter.clone()}</span></button>
+            <button
+                class="bare"
+                type="button"
+                style=("--done", done)
+                data-testid=format!("story-chapter-{}", start + 1)
+                aria-current=move || (start..end).contains(&reader.place.get()).then_some("step")
+                on:click=move |_| reader.open(start, None, true)
+            >
+                <span>{steps[start].chapter.clone()}</span>
+            </button>
         }
     };
     view! {
-        <h1 class:cover=move || has_chapters && is_start() class:unseen=move || has_chapters && !is_start()><small hidden=has_chapters>{topic}" "</small>{title}</h1>
-        <nav aria-label=word!("Chapters") hidden=!has_chapters>{starts.windows(2).map(chapter).collect_view()}</nav>
+        <h1 class:cover=move || has_chapters && is_start() class:unseen=move || has_chapters && !is_start()>
+            <small hidden=has_chapters>{topic}" "</small>
+            {title}
+        </h1>
+        <nav aria-label=word!("Chapters") hidden=!has_chapters>
+            {starts.windows(2).map(chapter).collect_view()}
+        </nav>
     }
 }
 
@@ -213,11 +257,28 @@ fn Buttons(reader: Reader, forward: Callback<bool>, place: Memo<Option<Place>>) 
     };
     view! {
         <div class="story-buttons" class:trying=move || reader.is_trying()>
-            <button type="button" data-testid="story-back" aria-disabled=move || is_first().to_string() on:click=move |_| reader.back()>
-                <span aria-hidden="true">"← "</span>{move || if reader.is_trying() { word!("Undo") } else { word!("Back") }}
+            <button
+                type="button"
+                data-testid="story-back"
+                aria-disabled=move || is_first().to_string()
+                on:click=move |_| reader.back()
+            >
+                <span aria-hidden="true">"← "</span>
+                {move || if reader.is_trying() { word!("Undo") } else { word!("Back") }}
             </button>
-            <button class="story-next" class:primary=move || !skips() type="button" data-testid="story-next" on:click=forward>{label}<span aria-hidden="true">" →"</span></button>
-            <button type="button" data-testid="story-try" on:click=take_over>{move || if reader.is_trying() { word!("Let time pass") } else { word!("Try it yourself") }}</button>
+            <button
+                class="story-next"
+                class:primary=move || !skips()
+                type="button"
+                data-testid="story-next"
+                on:click=forward
+            >
+                {label}
+                <span aria-hidden="true">" →"</span>
+            </button>
+            <button type="button" data-testid="story-try" on:click=take_over>
+                {move || if reader.is_trying() { word!("Let time pass") } else { word!("Try it yourself") }}
+            </button>
         </div>
     }
 }

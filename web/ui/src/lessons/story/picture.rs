@@ -56,16 +56,38 @@ pub fn Picture(reader: Reader) -> impl IntoView {
     let has_rows = move || reader.scene.read().script.shows("rows");
     let quoted = |text: String| format!("'{}'", text.replace(['\'', '\\'], "’"));
     view! {
-        <div class="story-stage" node_ref=stage on:click=move |_| reader.menu.set(None)
-            style=("--term", quoted(word!("term"))) style=("--log", quoted(word!("log"))) style=("--disk", quoted(word!("disk"))) style=("--memory", quoted(word!("memory")))>
-            <p class="unseen" data-testid="story-description" hidden=is_illustration>{move || reader.scene.read().description.clone()}</p>
-            <Show when=is_illustration><Majorities /></Show>
-            <Show when=has_rows><Rows reader frame /></Show>
+        <div
+            class="story-stage"
+            node_ref=stage
+            on:click=move |_| reader.menu.set(None)
+            style=("--term", quoted(word!("term")))
+            style=("--log", quoted(word!("log")))
+            style=("--disk", quoted(word!("disk")))
+            style=("--memory", quoted(word!("memory")))
+        >
+            <p class="unseen" data-testid="story-description" hidden=is_illustration>
+                {move || reader.scene.read().description.clone()}
+            </p>
+            <Show when=is_illustration>
+                <Majorities />
+            </Show>
+            <Show when=has_rows>
+                <Rows reader frame />
+            </Show>
             <Show when=move || !is_illustration() && !has_rows()>
-                <div class=class style:width=move || rem(layout.read().ring.width) style:height=move || rem(layout.read().ring.height)
-                    style=("--scale", move || format!("{:.3}", layout.read().scale(size.get()))) style=("--ms", move || format!("{}ms", frame.read().ms))
-                    data-time-passes=move || frame.read().time_passes>
-                    <For each=move || [layout.get().ring] key=|ring| (ring.ids().count(), ring.card.class, ring.width as u32) let:ring>
+                <div
+                    class=class
+                    style:width=move || rem(layout.read().ring.width)
+                    style:height=move || rem(layout.read().ring.height)
+                    style=("--scale", move || format!("{:.3}", layout.read().scale(size.get())))
+                    style=("--ms", move || format!("{}ms", frame.read().ms))
+                    data-time-passes=move || frame.read().time_passes
+                >
+                    <For
+                        each=move || [layout.get().ring]
+                        key=|ring| (ring.ids().count(), ring.card.class, ring.width as u32)
+                        let:ring
+                    >
                         <Cluster reader frame layout ring=StoredValue::new(ring) />
                     </For>
                 </div>
@@ -99,9 +121,14 @@ fn Cluster(
     let card = |&(id, node): &(u64, Memo<NodeView>)| view! { <NodeCard id ring text=Memo::new(move |_| card_text(node.get())) /> };
     let shape = |&(id, node): &(u64, Memo<NodeView>)| {
         view! {
-
-                <NodeShape id circle=circle(ring, id) look=Memo::new(move |_| look(&node.read())) timer=Memo::new(move |_| node.read().timer) votes=Memo::new(|_| None)
-                deposed=Signal::derive(move || node.read().is_deposed) />
+            <NodeShape
+                id
+                circle=circle(ring, id)
+                look=Memo::new(move |_| look(&node.read()))
+                timer=Memo::new(move |_| node.read().timer)
+                votes=Memo::new(|_| None)
+                deposed=Signal::derive(move || node.read().is_deposed)
+            />
         }
     };
     let messages = move || {
@@ -119,16 +146,18 @@ fn Cluster(
         <div aria-hidden="true">
             {move || reader.scene.read().script.shows("sites").then(|| sites(&layout.read()))}
             <svg viewBox=view_box.clone()>{move || links(&layout.read(), &frame.read())}</svg>
-            <div class="labels">{nodes.iter().map(card).collect_view()}</div>
-            <svg viewBox=view_box translate="no">{nodes.iter().map(shape).collect_view()}</svg>
-            {nodes.iter().map(|&(id, node)| view! { <Log id node ring /> }).collect_view()}
+            <div class="labels">{nodes.iter().map(card).collect_view()}</div> <svg viewBox=view_box translate="no">
+                {nodes.iter().map(shape).collect_view()}
+            </svg> {nodes.iter().map(|&(id, node)| view! { <Log id node ring /> }).collect_view()}
             <div>{move || frame.get().clients.into_iter().map(|it| client(&layout.read(), it)).collect_view()}</div>
             // New elements for each frame, because each moves only once.
-            <div class="flights" data-testid="story-messages"><For each=move || [reader.shown.get()] key=|shown| *shown children=move |_| messages() /></div>
+            <div class="flights" data-testid="story-messages">
+                <For each=move || [reader.shown.get()] key=|shown| *shown children=move |_| messages() />
+            </div>
         </div>
-        <Show when=move || reader.is_trying()>
-            {Vec::from_iter(ring.get_value().ids().map(|id| view! { <NodeMenu reader id ring /> }))}
-        </Show>
+        <Show when=move || {
+            reader.is_trying()
+        }>{Vec::from_iter(ring.get_value().ids().map(|id| view! { <NodeMenu reader id ring /> }))}</Show>
     }
 }
 
@@ -190,10 +219,20 @@ fn links(layout: &Layout, frame: &Frame) -> impl IntoView + use<> {
             )
         })
     });
-    let lines = of_nodes.chain(of_clients).map(|(link, is_cut, is_down, is_used)| {
-        let fault = if is_cut { LinkFault::CUT } else { LinkFault::default() };
-        view! { <g class:down=is_down class:used=is_used && !is_down>{draw_link(&layout.ring, link, Ways { there: fault, back: fault })}</g> }
-    });
+    let lines = of_nodes
+        .chain(of_clients)
+        .map(|(link, is_cut, is_down, is_used)| {
+            let fault = if is_cut {
+                LinkFault::CUT
+            } else {
+                LinkFault::default()
+            };
+            view! {
+                <g class:down=is_down class:used=is_used && !is_down>
+                    {draw_link(&layout.ring, link, Ways { there: fault, back: fault })}
+                </g>
+            }
+        });
     let wall = layout
         .wall(frame)
         .map(|x| view! { <path class="wall" d=format!("M{x} 0V{}", layout.ring.height)></path> });
@@ -223,16 +262,57 @@ fn Log(id: u64, node: Memo<NodeView>, ring: StoredValue<Ring>) -> impl IntoView 
                 .iter()
                 .any(|it| it.index == index && it.is_committed)
         };
-        view! { <b class=format!("log-entry term-{colour}") class:committed=is_committed class:open=move || !is_committed() data-committed=is_committed data-index=index>{text}</b> }
+        view! {
+            <b
+                class=format!("log-entry term-{colour}")
+                class:committed=is_committed
+                class:open=move || !is_committed()
+                data-committed=is_committed
+                data-index=index
+            >
+                {text}
+            </b>
+        }
     };
     view! {
-        <div class="story-log" data-testid=format!("story-log-{id}") style:left=rem(body.left) style:top=rem(body.bottom) style:width=rem(body.right - body.left)>
+        <div
+            class="story-log"
+            data-testid=format!("story-log-{id}")
+            style:left=rem(body.left)
+            style:top=rem(body.bottom)
+            style:width=rem(body.right - body.left)
+        >
             <div translate="no">
-                {move || node.get().snapshot.map(|text| view! { <b class="log-entry committed snapshot" data-committed>{text}</b> })}
-                <i hidden=move || skipped.get() == 0 >{move || format!("+{}", skipped.get())}</i>
-                <For each=move || node.get().log.into_iter().skip(skipped.get()) key=|it| (it.index, it.term, it.colour, it.text.clone()) children=entry />
+                {move || {
+                    node
+                        .get()
+                        .snapshot
+                        .map(|text| {
+                            view! {
+                                <b class="log-entry committed snapshot" data-committed>
+                                    {text}
+                                </b>
+                            }
+                        })
+                }} <i hidden=move || skipped.get() == 0>{move || format!("+{}", skipped.get())}</i>
+                <For
+                    each=move || node.get().log.into_iter().skip(skipped.get())
+                    key=|it| (it.index, it.term, it.colour, it.text.clone())
+                    children=entry
+                />
             </div>
-            {move || node.get().count.map(|(count, is_committed)| view! { <strong class="pill" class:good=is_committed style:top=rem(body.top - body.bottom)>{count}</strong> })}
+            {move || {
+                node
+                    .get()
+                    .count
+                    .map(|(count, is_committed)| {
+                        view! {
+                            <strong class="pill" class:good=is_committed style:top=rem(body.top - body.bottom)>
+                                {count}
+                            </strong>
+                        }
+                    })
+            }}
             {move || node.get().notes.into_iter().map(|note| view! { <p>{note}</p> }).collect_view()}
         </div>
     }
@@ -250,8 +330,14 @@ pub fn tone_class(tone: Tone) -> &'static str {
 fn client(layout: &Layout, client: ClientView) -> impl IntoView + use<> {
     let area = layout.area(Address::Client(client.id));
     view! {
-        <div class="card story-client" data-testid=format!("story-client-{}", client.id)
-            style:left=rem(area.left) style:top=rem(area.top) style:width=rem(area.right - area.left) style:height=rem(area.bottom - area.top)>
+        <div
+            class="card story-client"
+            data-testid=format!("story-client-{}", client.id)
+            style:left=rem(area.left)
+            style:top=rem(area.top)
+            style:width=rem(area.right - area.left)
+            style:height=rem(area.bottom - area.top)
+        >
             <b>{word!("client")}</b>
             <span class=tone_class(client.tone)>{format!("{} {}", client.request, client.outcome)}</span>
         </div>
@@ -268,7 +354,16 @@ fn message(layout: &Layout, frame: &Frame, message: &MessageView) -> impl IntoVi
         Fate::IsLost => "is-lost",
     };
     view! {
-        <b class=format!("pill {} {fate}", tone_class(message.tone)) class:has-waited=message.has_waited class:dot=message.label.is_empty()
-            style=("--begin", begin) style=("--slow", slow) style=("--fast", fast) style=("--end", end)>{message.label.clone()}</b>
+        <b
+            class=format!("pill {} {fate}", tone_class(message.tone))
+            class:has-waited=message.has_waited
+            class:dot=message.label.is_empty()
+            style=("--begin", begin)
+            style=("--slow", slow)
+            style=("--fast", fast)
+            style=("--end", end)
+        >
+            {message.label.clone()}
+        </b>
     }
 }

@@ -27,8 +27,13 @@ pub fn Rows(reader: Reader, frame: Memo<Frame>) -> impl IntoView {
     });
     view! {
         <div class="story-rows">
-            <p aria-hidden="true"><span>{word!("entry")}</span>{move || indexes.get().into_iter().map(|index| view! { <i>{index}</i> }).collect_view()}</p>
-            <For each=move || 1..=frame.read().nodes.len() as u64 key=|id| *id let:id><Row reader frame indexes id /></For>
+            <p aria-hidden="true">
+                <span>{word!("entry")}</span>
+                {move || indexes.get().into_iter().map(|index| view! { <i>{index}</i> }).collect_view()}
+            </p>
+            <For each=move || 1..=frame.read().nodes.len() as u64 key=|id| *id let:id>
+                <Row reader frame indexes id />
+            </For>
         </div>
     }
 }
@@ -49,10 +54,33 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
             .log
             .into_iter()
             .filter(|entry| indexes.read().contains(&entry.index));
-        entries.map(|entry| {
-            let label = word!("node {id}, entry {index} of term {term}", id = id, index = entry.index, term = entry.term);
-            view! { <b class=format!("log-entry term-{}", entry.colour) class:committed=entry.is_committed data-committed=entry.is_committed>{entry.text}{checkbox(reader, Pick { node: id, index: Some(entry.index) }, label)}</b> }
-        }).collect_view()
+        entries
+            .map(|entry| {
+                let label = word!(
+                    "node {id}, entry {index} of term {term}",
+                    id = id,
+                    index = entry.index,
+                    term = entry.term
+                );
+                view! {
+                    <b
+                        class=format!("log-entry term-{}", entry.colour)
+                        class:committed=entry.is_committed
+                        data-committed=entry.is_committed
+                    >
+                        {entry.text}
+                        {checkbox(
+                            reader,
+                            Pick {
+                                node: id,
+                                index: Some(entry.index),
+                            },
+                            label,
+                        )}
+                    </b>
+                }
+            })
+            .collect_view()
     };
     // A request and its reply both stand in the row of the node that is asked.
     let message = move |message: &MessageView| {
@@ -70,9 +98,11 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
             Tone::Request => word!("from {id}: {message}", id = other, message = message.label),
             _ => word!("to {id}: {message}", id = other, message = message.label),
         };
-        Some(
-            view! { <em class=tone_class(message.tone) class:is-lost={message.fate == Fate::IsLost}>{text}</em> },
-        )
+        Some(view! {
+            <em class=tone_class(message.tone) class:is-lost={message.fate == Fate::IsLost}>
+                {text}
+            </em>
+        })
     };
     let is_cut_off = move || {
         frame
@@ -84,8 +114,12 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
     };
     view! {
         <div class=move || format!("card story-row {}", role_class(&node.read())) data-testid=format!("story-row-{id}")>
-            <span><strong>{word!("node {id}", id = id)}</strong>
-                <small>{move || Vec::from_iter([node.get().word].into_iter().chain(node.get().lines)).join(", ")}</small></span>
+            <span>
+                <strong>{word!("node {id}", id = id)}</strong>
+                <small>
+                    {move || Vec::from_iter([node.get().word].into_iter().chain(node.get().lines)).join(", ")}
+                </small>
+            </span>
             {cells}
             <p>
                 {move || marks(reader, id)}
@@ -94,7 +128,11 @@ fn Row(reader: Reader, frame: Memo<Frame>, indexes: Memo<Vec<u64>>, id: u64) -> 
                 {move || frame.read().messages.iter().filter_map(message).collect_view()}
             </p>
             {checkbox(reader, Pick { node: id, index: None }, word!("node {id}", id = id))}
-            <Show when=move || reader.is_trying()><div class="story-node" class:lower={id > 2}><Choices reader id /></div></Show>
+            <Show when=move || reader.is_trying()>
+                <div class="story-node" class:lower={id > 2}>
+                    <Choices reader id />
+                </div>
+            </Show>
         </div>
     }
 }
@@ -118,7 +156,11 @@ fn marks(reader: Reader, id: u64) -> Option<impl IntoView> {
         } else {
             word!("{mark}: entry {indexes}", mark = mark, indexes = indexes)
         };
-        view! { <em class="mark" data-mark=name>{text}</em> }
+        view! {
+            <em class="mark" data-mark=name>
+                {text}
+            </em>
+        }
     });
     Some(marks.collect_view())
 }
@@ -136,7 +178,14 @@ fn checkbox(reader: Reader, pick: Pick, label: String) -> impl IntoView {
     let is_hidden = move || !(is_offered() || is_picked() && pick.index.is_none());
     view! {
         <label hidden=is_hidden>
-            <input type="checkbox" aria-label=label data-testid=format!("story-pick-{pick}") prop:checked=is_picked disabled=move || !is_offered() on:change=move |_| reader.toggle(pick) />
+            <input
+                type="checkbox"
+                aria-label=label
+                data-testid=format!("story-pick-{pick}")
+                prop:checked=is_picked
+                disabled=move || !is_offered()
+                on:change=move |_| reader.toggle(pick)
+            />
         </label>
     }
 }

@@ -36,16 +36,22 @@ pub fn Text(reader: Reader) -> impl IntoView {
             focus_next(reader);
         };
         let dir = direction(&answer.text);
-        view! { <button type="button" dir=dir data-testid=format!("story-answer-{number}") on:click=choose>{answer.text}</button> }
+        view! {
+            <button type="button" dir=dir data-testid=format!("story-answer-{number}") on:click=choose>
+                {answer.text}
+            </button>
+        }
     };
     let answers = move || {
         let question = reader
             .question
             .get()
             .filter(|question| !question.answers.is_empty())?;
-        Some(
-            view! { <div role="group" aria-label=question.text>{(1..).zip(question.answers).map(answer).collect_view()}</div> },
-        )
+        Some(view! {
+            <div role="group" aria-label=question.text>
+                {(1..).zip(question.answers).map(answer).collect_view()}
+            </div>
+        })
     };
     view! {
         <div class="story-text" tabindex="-1" aria-live="polite" aria-atomic="true" data-testid="story-text">
@@ -68,7 +74,15 @@ fn verdict(question: Question, is_right: bool) -> impl IntoView {
     let answer = right.map(|right| word!("The answer: {answer}.", answer = right.text));
     let dir = direction(&question.text);
     view! {
-        <p class="reply" dir=dir>{question.text}" "<strong class:good=is_right data-testid="story-verdict" data-claims=format!("right={is_right}")>{words}</strong>" "<b>{answer}</b></p>
+        <p class="reply" dir=dir>
+            {question.text}
+            " "
+            <strong class:good=is_right data-testid="story-verdict" data-claims=format!("right={is_right}")>
+                {words}
+            </strong>
+            " "
+            <b>{answer}</b>
+        </p>
     }
 }
 

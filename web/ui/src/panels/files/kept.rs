@@ -28,5 +28,9 @@ pub fn Kept(client: Client) -> impl IntoView {
                 look();
             }
         }));
-    view! { <p class="hint" data-testid="kept" data-claims=move || format!("{:?}", keeping.get())>{move || keeping.get().sentence()}</p> }
+    view! {
+        <p class="hint" data-testid="kept" data-claims=move || format!("{:?}", keeping.get())>
+            {move || keeping.get().sentence()}
+        </p>
+    }
 }

@@ -34,8 +34,12 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
             <h3 id="data-title">"The data"</h3>
             <p class="hint">"Saves all keys and values as a file."</p>
             <div class="acts">
-                <button type="button" data-testid="export" aria-disabled=move || action.disabled()
-                    on:click=once_per_click(move || action.run(save::save(client.cluster(), None)))>
+                <button
+                    type="button"
+                    data-testid="export"
+                    aria-disabled=move || action.disabled()
+                    on:click=once_per_click(move || action.run(save::save(client.cluster(), None)))
+                >
                     "Save snapshot"
                 </button>
             </div>
@@ -89,18 +93,24 @@ pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
     view! {
         <div class="item" role="group" aria-labelledby="runs-title">
             <h3 id="runs-title">"This run"</h3>
-            <p class="hint">
-                {format!("Saves what this page has seen since {since}, including keys and values.")}
-            </p>
-            <p class="hint">
-                "You can also open or drop the run of another Raft to check it."
-            </p>
+            <p class="hint">{format!("Saves what this page has seen since {since}, including keys and values.")}</p>
+            <p class="hint">"You can also open or drop the run of another Raft to check it."</p>
             <div class="acts">
-                <button type="button" data-testid="save-run" on:click=save
-                    aria-disabled=move || action.disabled()>"Save this run"</button>
-                <button type="button" data-testid=Control::OpenRun.test_id() on:click=choose>"Open a run"</button>
-                <input type="file" multiple hidden data-testid="run-file" aria-label="A saved run"
-                    node_ref=file on:change=open />
+                <button type="button" data-testid="save-run" on:click=save aria-disabled=move || action.disabled()>
+                    "Save this run"
+                </button>
+                <button type="button" data-testid=Control::OpenRun.test_id() on:click=choose>
+                    "Open a run"
+                </button>
+                <input
+                    type="file"
+                    multiple
+                    hidden
+                    data-testid="run-file"
+                    aria-label="A saved run"
+                    node_ref=file
+                    on:change=open
+                />
             </div>
             <ActionMessage action hook="run-told" />
         </div>
@@ -114,7 +124,9 @@ pub fn Link(client: Client, experiment: RwSignal<Option<String>>) -> impl IntoVi
         <div class="item" role="group" aria-labelledby="link-title">
             <h3 id="link-title">"A link"</h3>
             <p class="hint">{about_link(client)}</p>
-            <div class="acts"><CopyLink client experiment action hook="share" /></div>
+            <div class="acts">
+                <CopyLink client experiment action hook="share" />
+            </div>
             <ActionMessage action hook="share-told" />
         </div>
     }

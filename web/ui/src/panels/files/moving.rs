@@ -52,15 +52,29 @@ pub fn Moving(client: Client, work: RwSignal<Option<Work>>) -> impl IntoView {
             <div class="choosers">
                 <label class="grow">
                     <span>"Endpoints"</span>
-                    <input class="data" data-testid="endpoints" bind:value=endpoints
-                        spellcheck="false" autocapitalize="off" />
+                    <input
+                        class="data"
+                        data-testid="endpoints"
+                        bind:value=endpoints
+                        spellcheck="false"
+                        autocapitalize="off"
+                    />
                 </label>
-                <a data-testid="open-etcd" target=(!signs_in).then_some("_blank") rel="noopener"
-                    href=move || link.get()>{open_words}</a>
+                <a
+                    data-testid="open-etcd"
+                    target=(!signs_in).then_some("_blank")
+                    rel="noopener"
+                    href=move || link.get()
+                >
+                    {open_words}
+                </a>
             </div>
             <p class="told bad" hidden=move || link.with(Option::is_some)>
-                {move || endpoints.with(|text| settings::endpoints(text).err())
-                    .map(|wanted| format!("Endpoints must be {wanted}."))}
+                {move || {
+                    endpoints
+                        .with(|text| settings::endpoints(text).err())
+                        .map(|wanted| format!("Endpoints must be {wanted}."))
+                }}
             </p>
             {match signs_in {
                 true => view! { <SignIn client user password /> }.into_any(),
@@ -76,13 +90,18 @@ fn Who(user: RwSignal<String>, password: RwSignal<String>) -> impl IntoView {
     view! {
         <label>
             <span>"Name"</span>
-            <input class="data" data-testid="etcd-user" bind:value=user autocomplete="off"
-                spellcheck="false" autocapitalize="off" />
+            <input
+                class="data"
+                data-testid="etcd-user"
+                bind:value=user
+                autocomplete="off"
+                spellcheck="false"
+                autocapitalize="off"
+            />
         </label>
         <label>
             <span>"Password"</span>
-            <input class="data" type="password" data-testid="etcd-password" bind:value=password
-                autocomplete="off" />
+            <input class="data" type="password" data-testid="etcd-password" bind:value=password autocomplete="off" />
         </label>
     }
 }
@@ -119,10 +138,18 @@ fn Sides(sides: [Side; 2]) -> impl IntoView {
             <thead>
                 <tr>
                     <th scope="col">"Where"</th>
-                    <th scope="col" class="figure">"Per second"</th>
-                    <th scope="col" class="figure">"Median"</th>
-                    <th scope="col" class="figure">"p99"</th>
-                    <th scope="col" class="said">"Linearizability"</th>
+                    <th scope="col" class="figure">
+                        "Per second"
+                    </th>
+                    <th scope="col" class="figure">
+                        "Median"
+                    </th>
+                    <th scope="col" class="figure">
+                        "p99"
+                    </th>
+                    <th scope="col" class="said">
+                        "Linearizability"
+                    </th>
                 </tr>
             </thead>
             <tbody>{rows.collect_view()}</tbody>
@@ -145,12 +172,12 @@ fn SignIn(client: Client, user: RwSignal<String>, password: RwSignal<String>) ->
     };
     view! {
         <form on:submit=go autocomplete="off" aria-label="Sign in">
-            <p class="hint">
-                "Sign in if etcd requires it. The password isn't stored."
-            </p>
+            <p class="hint">"Sign in if etcd requires it. The password isn't stored."</p>
             <div class="choosers">
                 <Who user password />
-                <button type="submit" data-testid="sign-in">"Sign in"</button>
+                <button type="submit" data-testid="sign-in">
+                    "Sign in"
+                </button>
             </div>
             <ActionMessage action hook="sign-in-told" />
         </form>
@@ -232,13 +259,17 @@ fn Copying(
     };
     let waits = move || busy.get().then_some("true");
     view! {
-        <form on:submit=move |event: SubmitEvent| event.prevent_default() autocomplete="off"
-            aria-label="Copy keys">
+        <form on:submit=move |event: SubmitEvent| event.prevent_default() autocomplete="off" aria-label="Copy keys">
             <div class="choosers">
                 <label class="grow">
                     <span>"Prefix"</span>
-                    <input class="data" data-testid="moving-prefix" bind:value=prefix
-                        spellcheck="false" autocapitalize="off" />
+                    <input
+                        class="data"
+                        data-testid="moving-prefix"
+                        bind:value=prefix
+                        spellcheck="false"
+                        autocapitalize="off"
+                    />
                 </label>
                 <Who user password />
                 <label class="check">
@@ -246,17 +277,23 @@ fn Copying(
                     <span>"Overwrite different values"</span>
                 </label>
             </div>
-            <p class="hint">
-                "Without a prefix, all keys are copied. The password isn't stored."
-            </p>
+            <p class="hint">"Without a prefix, all keys are copied. The password isn't stored."</p>
             <div class="acts">
-                <button type="button" data-testid="export-to" aria-disabled=waits
-                    on:click=move |_| go(Way::ToEtcd)>"Copy to etcd"</button>
-                <button type="button" data-testid="import-from" aria-disabled=waits
-                    on:click=move |_| go(Way::FromEtcd)>"Copy from etcd"</button>
-                <button type="button" data-testid="beside" aria-disabled=waits
+                <button type="button" data-testid="export-to" aria-disabled=waits on:click=move |_| go(Way::ToEtcd)>
+                    "Copy to etcd"
+                </button>
+                <button type="button" data-testid="import-from" aria-disabled=waits on:click=move |_| go(Way::FromEtcd)>
+                    "Copy from etcd"
+                </button>
+                <button
+                    type="button"
+                    data-testid="beside"
+                    aria-disabled=waits
                     title="Runs the same load on the tabs, then on etcd"
-                    on:click=measure>"Measure both"</button>
+                    on:click=measure
+                >
+                    "Measure both"
+                </button>
             </div>
             <Working work />
             {move || sides.get().map(|sides| view! { <Sides sides /> }.into_any())}

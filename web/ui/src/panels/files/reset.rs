@@ -62,8 +62,9 @@ fn Question(
                 <button class="danger" type="button" data-testid="reset-confirm" on:click=confirm>
                     "Delete everything"
                 </button>
-                <button type="button" data-testid="reset-keep" node_ref=keep
-                    on:click=move |_| close()>"Keep"</button>
+                <button type="button" data-testid="reset-keep" node_ref=keep on:click=move |_| close()>
+                    "Keep"
+                </button>
             </div>
         </div>
     }
@@ -105,14 +106,25 @@ pub fn ResetScreen(reset: RwSignal<Option<Stage>>) -> impl IntoView {
         }
     };
     view! {
-        <dialog class="card raised reset" aria-labelledby="reset-said" data-testid="reset-screen" node_ref=dialog
-            on:cancel=stay>
+        <dialog
+            class="card raised reset"
+            aria-labelledby="reset-said"
+            data-testid="reset-screen"
+            node_ref=dialog
+            on:cancel=stay
+        >
             <h2 id="reset-said" data-testid="reset-said" data-claims=claims>
                 <span role="status">{move || reset.get().map(|stage| head(&stage))}</span>
             </h2>
             <p data-testid="reset-more">{move || reset.get().map(|stage| more(&stage))}</p>
-            <button class="primary" type="button" data-testid="start-anew" node_ref=button
-                hidden=move || !over.get() on:click=reload>
+            <button
+                class="primary"
+                type="button"
+                data-testid="start-anew"
+                node_ref=button
+                hidden=move || !over.get()
+                on:click=reload
+            >
                 "Start again"
             </button>
         </dialog>

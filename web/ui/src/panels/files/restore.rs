@@ -77,19 +77,25 @@ pub fn Restore(client: Client) -> impl IntoView {
                 </label>
                 <label class="grow">
                     <span>"Name of the new cluster"</span>
-                    <input class="data" data-testid="restore-name" bind:value=name
-                        spellcheck="false" autocapitalize="off" />
+                    <input
+                        class="data"
+                        data-testid="restore-name"
+                        bind:value=name
+                        spellcheck="false"
+                        autocapitalize="off"
+                    />
                 </label>
                 <label>
                     <span>"Nodes"</span>
-                    <input class="data few" data-testid="restore-nodes" bind:value=nodes
-                        inputmode="numeric" />
+                    <input class="data few" data-testid="restore-nodes" bind:value=nodes inputmode="numeric" />
                 </label>
                 <label class="check">
                     <input type="checkbox" data-testid="restore-archive" bind:checked=archive />
                     <span>"With an archive"</span>
                 </label>
-                <button class="primary" type="submit" data-testid="restore-go" aria-disabled=move || action.disabled()>"Restore"</button>
+                <button class="primary" type="submit" data-testid="restore-go" aria-disabled=move || action.disabled()>
+                    "Restore"
+                </button>
             </div>
             <ActionMessage action hook="restore-told" />
         </form>

@@ -6,5 +6,18 @@ use view_model::text::glossary::WORDS;
 
 #[component]
 pub fn Glossary() -> impl IntoView {
-    view! { <dl class="glossary" data-testid="glossary">{WORDS.map(|(word, meaning)| view! { <div><dt>{word}</dt><dd>{meaning}</dd></div> }).collect_view()}</dl> }
+    view! {
+        <dl class="glossary" data-testid="glossary">
+            {WORDS
+                .map(|(word, meaning)| {
+                    view! {
+                        <div>
+                            <dt>{word}</dt>
+                            <dd>{meaning}</dd>
+                        </div>
+                    }
+                })
+                .collect_view()}
+        </dl>
+    }
 }

@@ -19,7 +19,11 @@ fn repository() -> Option<&'static str> {
 
 /// Leaving this tab would end its nodes.
 fn link(text: &'static str, address: &str) -> impl IntoView + use<> {
-    view! { <a href=address.to_owned() target="_blank" rel="noopener">{text}</a> }
+    view! {
+        <a href=address.to_owned() target="_blank" rel="noopener">
+            {text}
+        </a>
+    }
 }
 
 /// The entries of its menu. Its child is the one for the keyboard.
@@ -43,17 +47,38 @@ pub fn About() -> impl IntoView {
         <div class="part">
             <p data-testid="about-version">"tabraft "{env!("CARGO_PKG_VERSION")}{build}</p>
             <h3>"Manual"</h3>
-            <p>"Read "{link("the manual", MANUAL)}{repository().map(|source| view! { " or "{link("the source", source)} })}"."</p>
+            <p>
+                "Read "{link("the manual", MANUAL)}
+                {repository()
+                    .map(|source| {
+                        view! {
+                            " or "
+                            {link("the source", source)}
+                        }
+                    })}"."
+            </p>
         </div>
         <div class="part">
             <h3>"Raft"</h3>
-            <p>"The paper: Diego Ongaro and John Ousterhout, "{link("In Search of an Understandable Consensus Algorithm", PAPER)}" (extended version), 2014."</p>
-            <p>"The thesis: Diego Ongaro, "{link("Consensus: Bridging Theory and Practice", THESIS)}", Stanford University, 2014."</p>
+            <p>
+                "The paper: Diego Ongaro and John Ousterhout, "
+                {link("In Search of an Understandable Consensus Algorithm", PAPER)}" (extended version), 2014."
+            </p>
+            <p>
+                "The thesis: Diego Ongaro, "{link("Consensus: Bridging Theory and Practice", THESIS)}
+                ", Stanford University, 2014."
+            </p>
         </div>
         <div class="part">
             <h3>"Built on"</h3>
-            <p>"Each node runs TiKV's "{link("raft-rs", "https://github.com/tikv/raft-rs")}" as WebAssembly. The page uses Leptos, wasm-bindgen and indexed_db_futures."</p>
-            <p data-testid="licences">"tabraft's licence is MIT or Apache-2.0, as you like. See the "{link("licences of all crates", &files::address("licences.txt"))}" in it."</p>
+            <p>
+                "Each node runs TiKV's "{link("raft-rs", "https://github.com/tikv/raft-rs")}
+                " as WebAssembly. The page uses Leptos, wasm-bindgen and indexed_db_futures."
+            </p>
+            <p data-testid="licences">
+                "tabraft's licence is MIT or Apache-2.0, as you like. See the "
+                {link("licences of all crates", &files::address("licences.txt"))}" in it."
+            </p>
         </div>
     }
 }

@@ -88,7 +88,9 @@ pub fn Devices(client: Client, shown: Shown, room: Memo<Room>) -> impl IntoView 
         <div class="item">
             <h2 id="devices-title">"Devices"</h2>
             <div class="acts" hidden=!is_teacher>
-                <button class="primary" type="button" data-testid="room-spread" on:click=spread>"Spread the votes"</button>
+                <button class="primary" type="button" data-testid="room-spread" on:click=spread>
+                    "Spread the votes"
+                </button>
                 <span class="hint">"Gives up to five devices one vote each."</span>
             </div>
             <ActionMessage action hook="room-told" />
@@ -100,7 +102,9 @@ pub fn Devices(client: Client, shown: Shown, room: Memo<Room>) -> impl IntoView 
                     </tr>
                 </thead>
                 <tbody>
-                    <For each=names key=String::clone let:name><Row client shown room name action is_teacher /></For>
+                    <For each=names key=String::clone let:name>
+                        <Row client shown room name action is_teacher />
+                    </For>
                 </tbody>
             </table>
         </div>
@@ -165,21 +169,41 @@ fn Row(
         view! {
             <div class="seat">
                 <span>{seat.to_string()}</span>
-                <button type="button" hidden=!is_teacher || !seat.is_learner on:click=promote>"Make voter"</button>
-                <button type="button" hidden=!is_teacher data-testid=format!("room-remove-{id}") on:click=remove>"Remove"</button>
+                <button type="button" hidden=!is_teacher || !seat.is_learner on:click=promote>
+                    "Make voter"
+                </button>
+                <button type="button" hidden=!is_teacher data-testid=format!("room-remove-{id}") on:click=remove>
+                    "Remove"
+                </button>
             </div>
         }
     };
     view! {
         <tr data-testid=hook>
-            <th scope="row"><b translate="no">{move || device.get().name}</b>" "{kind}<p class="hint" hidden=!is_teacher>{round_trip}</p></th>
+            <th scope="row">
+                <b translate="no">{move || device.get().name}</b>
+                " "
+                {kind}
+                <p class="hint" hidden=!is_teacher>
+                    {round_trip}
+                </p>
+            </th>
             <td>
                 {move || seats.get().into_iter().map(seat).collect_view()}
                 <div class="seat" hidden=move || !seats.with(Vec::is_empty)>
                     <span>"client"</span>
-                    <button type="button" hidden=!is_teacher data-testid="make-voter" on:click=move |_| add(false)>"Make voter"</button>
-                    <button type="button" hidden=!is_teacher data-testid="make-learner" on:click=move |_| add(true)
-                        title="Copies the log, but has no vote">"Make learner"</button>
+                    <button type="button" hidden=!is_teacher data-testid="make-voter" on:click=move |_| add(false)>
+                        "Make voter"
+                    </button>
+                    <button
+                        type="button"
+                        hidden=!is_teacher
+                        data-testid="make-learner"
+                        on:click=move |_| add(true)
+                        title="Copies the log, but has no vote"
+                    >
+                        "Make learner"
+                    </button>
                 </div>
             </td>
         </tr>

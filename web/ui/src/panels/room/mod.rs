@@ -63,9 +63,13 @@ pub fn RoomPanel(client: Client, shown: Shown) -> impl IntoView {
     view! {
         <section class="room" aria-labelledby="room-title">
             <div class="item">
-                <h2 id="room-title" tabindex="-1">"Join the same Wi-Fi, then scan or type this"</h2>
+                <h2 id="room-title" tabindex="-1">
+                    "Join the same Wi-Fi, then scan or type this"
+                </h2>
                 <img src=format!("room/invitation.svg?room={code}") alt="The address as a QR code" />
-                <p class="data address" translate="no" data-testid="room-url">{url}</p>
+                <p class="data address" translate="no" data-testid="room-url">
+                    {url}
+                </p>
                 <p class="hint">
                     "Nothing is encrypted. If the address doesn't load, check the firewall or use a phone's hotspot."
                 </p>
@@ -95,7 +99,9 @@ pub fn RoomReset(client: Client) -> impl IntoView {
                 <span>"Delete all keys and nodes, on all devices"</span>
             </label>
             <div class="acts">
-                <button type="button" data-testid="room-reset" on:click=reset>"Reset the room"</button>
+                <button type="button" data-testid="room-reset" on:click=reset>
+                    "Reset the room"
+                </button>
                 <ActionMessage action hook="room-reset-told" />
             </div>
         </section>

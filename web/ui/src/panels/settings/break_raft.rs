@@ -27,7 +27,11 @@ pub fn BreakRaft(
         let planted = bug.get().map(|it| it.name);
         let option = |it: Mistake| {
             let is_planted = planted.as_ref() == Some(&it.name);
-            view! { <option value=it.name selected=is_planted>{it.mistake}</option> }
+            view! {
+                <option value=it.name selected=is_planted>
+                    {it.mistake}
+                </option>
+            }
         };
         has_begun.get().then(|| {
             client
@@ -49,11 +53,17 @@ pub fn BreakRaft(
             <label>
                 <span>"Plant a bug. This opens a run with random faults, a few steps before a check fails."</span>
                 <select data-testid="break" on:change=plant>
-                    <option value="" selected=move || bug.with(Option::is_none)>"No bug"</option>
+                    <option value="" selected=move || bug.with(Option::is_none)>
+                        "No bug"
+                    </option>
                     {options}
                 </select>
             </label>
-            <p><button type="button" hidden=move || replay.offered().is_none() on:click=play>{move || replay.verb()}</button></p>
+            <p>
+                <button type="button" hidden=move || replay.offered().is_none() on:click=play>
+                    {move || replay.verb()}
+                </button>
+            </p>
         </section>
     }
 }

@@ -54,14 +54,25 @@ pub fn NumberField<F: Future<Output = Result<String, ApiError>> + 'static>(
         <div class="setting">
             <label>
                 <span>{label}</span>
-                <input data-testid=hook inputmode="decimal" enterkeyhint="done" autocomplete="off" aria-describedby=notes.clone()
+                <input
+                    data-testid=hook
+                    inputmode="decimal"
+                    enterkeyhint="done"
+                    autocomplete="off"
+                    aria-describedby=notes.clone()
                     style:min-width=move || format!("{}ch", value.read().len() + 2)
                     prop:value=move || typed.get().unwrap_or_else(|| value.get())
-                    on:input=move |event| typed.set(Some(event_target_value(&event))) on:change=change on:keydown=escape />
+                    on:input=move |event| typed.set(Some(event_target_value(&event)))
+                    on:change=change
+                    on:keydown=escape
+                />
                 <span class="unit">{unit}</span>
             </label>
             <div class="notes" id=notes.clone() data-testid=notes.clone()>
-                <div class="refusal"><ActionMessage action /><p class="kept">{move || format!("It is still {}.", value.get())}</p></div>
+                <div class="refusal">
+                    <ActionMessage action />
+                    <p class="kept">{move || format!("It is still {}.", value.get())}</p>
+                </div>
                 <p>{about}</p>
             </div>
         </div>
@@ -114,17 +125,28 @@ pub fn SettingField(controls: Controls, setting: &'static Setting, form: &'stati
         let label = Memo::new(move |_| {
             settings::choice_label(choice, setting, &all.read(), controls.voters())
         });
-        view! { <option value=choice prop:selected=move || setting.get(&all.read()) == choice>{label}</option> }
+        view! {
+            <option value=choice prop:selected=move || setting.get(&all.read()) == choice>
+                {label}
+            </option>
+        }
     };
     view! {
         <div class="setting">
             <label>
                 <span>{setting.label}</span>
-                <select data-testid=hook aria-describedby=notes.clone() on:change=move |event| action.run(apply(event_target_value(&event)))>
+                <select
+                    data-testid=hook
+                    aria-describedby=notes.clone()
+                    on:change=move |event| action.run(apply(event_target_value(&event)))
+                >
                     {choices.into_iter().map(option).collect_view()}
                 </select>
             </label>
-            <div id=notes.clone()><ActionMessage action /><p>{setting.description}</p></div>
+            <div id=notes.clone()>
+                <ActionMessage action />
+                <p>{setting.description}</p>
+            </div>
         </div>
     }
     .into_any()

@@ -42,8 +42,15 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
         };
         view! {
             <label class="choice">
-                <input type="radio" name="behaviour" data-testid=format!("behave-{}", behaviour.name()) prop:checked=move || current.get() == Some(behaviour) on:change=choose />
-                <b>{behaviour.label()}</b><span>{behaviour.description()}</span>
+                <input
+                    type="radio"
+                    name="behaviour"
+                    data-testid=format!("behave-{}", behaviour.name())
+                    prop:checked=move || current.get() == Some(behaviour)
+                    on:change=choose
+                />
+                <b>{behaviour.label()}</b>
+                <span>{behaviour.description()}</span>
             </label>
         }
     };
@@ -67,7 +74,12 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
         <fieldset class="settings" disabled=viewing>
             <Unequal controls />
             <div class="part" role="radiogroup" aria-labelledby="behaviour-title">
-                <h3 id="behaviour-title">"Nodes behave like"<span class="pill warn" data-testid="behave-custom" hidden=move || current.get().is_some()>"Custom"</span></h3>
+                <h3 id="behaviour-title">
+                    "Nodes behave like"
+                    <span class="pill warn" data-testid="behave-custom" hidden=move || current.get().is_some()>
+                        "Custom"
+                    </span>
+                </h3>
                 {Behaviour::ALL.map(behaviour)}
                 <ActionMessage action hook="settings-told" />
             </div>
@@ -75,17 +87,34 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
             <div class="part">{fields(|setting| SNAPSHOTS.contains(&setting.name))}</div>
             {children()}
             <div class="part ends">
-                <button class="quiet disclose" type="button" data-testid="settings-more" aria-controls="settings-more" aria-expanded=move || has_more.get().to_string()
-                    on:click=toggle_more>"Pre-vote, check quorum, more"</button>
-                <button class="link" type="button" data-testid="settings-defaults" on:click=reset>"Defaults"</button>
+                <button
+                    class="quiet disclose"
+                    type="button"
+                    data-testid="settings-more"
+                    aria-controls="settings-more"
+                    aria-expanded=move || has_more.get().to_string()
+                    on:click=toggle_more
+                >
+                    "Pre-vote, check quorum, more"
+                </button>
+                <button class="link" type="button" data-testid="settings-defaults" on:click=reset>
+                    "Defaults"
+                </button>
             </div>
             <div class="part" id="settings-more" hidden=move || !has_more.get()>
                 {fields(|setting| RULES.contains(&setting.name))}
                 {fields(|setting| !setting.values.choices().is_empty() && !RULES.contains(&setting.name))}
-                {fields(|setting| setting.values.choices().is_empty() && ![TIMING, SNAPSHOTS].concat().contains(&setting.name))}
+                {fields(|setting| {
+                    setting.values.choices().is_empty() && ![TIMING, SNAPSHOTS].concat().contains(&setting.name)
+                })}
                 <h3>"In this browser"</h3>
                 <label class="check">
-                    <input type="checkbox" data-testid="settings-replays" checked=REPLAYS.is_on().unwrap_or(true) on:change=switch_replays />
+                    <input
+                        type="checkbox"
+                        data-testid="settings-replays"
+                        checked=REPLAYS.is_on().unwrap_or(true)
+                        on:change=switch_replays
+                    />
                     <span>"Open replays automatically in lessons"</span>
                 </label>
                 <ByAddress settings />
@@ -112,11 +141,15 @@ fn Unequal(controls: Controls) -> impl IntoView {
         ));
     };
     view! {
-        <Show when=is_measuring><p class="part hint">"The measurement sets its own conditions. A change here ends it."</p></Show>
+        <Show when=is_measuring>
+            <p class="part hint">"The measurement sets its own conditions. A change here ends it."</p>
+        </Show>
         <Show when=move || !controls.differences.read().nodes.is_empty()>
             <div class="part" data-testid="settings-differ">
                 <p>{move || view_model::settings::differences(&controls.differences.read())}</p>
-                <button type="button" data-testid="settings-make-equal" on:click=make_equal>"Use these settings for all nodes"</button>
+                <button type="button" data-testid="settings-make-equal" on:click=make_equal>
+                    "Use these settings for all nodes"
+                </button>
                 <ActionMessage action />
             </div>
         </Show>
@@ -130,15 +163,21 @@ fn ByAddress(settings: RwSignal<Settings>) -> impl IntoView {
     view! {
         <h3 id="by-address">"Only in the page's address"</h3>
         <dl aria-labelledby="by-address" data-testid="settings-by-address">
-            {fixed.map(|setting| view! {
-                <div class="setting">
-                    <dt translate="no"><code>{setting.name}</code></dt>
-                    <dd class="data" translate="no">
-                        {move || settings.with(|s| setting.get(s))}
-                    </dd>
-                    <dd>{setting.description}</dd>
-                </div>
-            }).collect_view()}
+            {fixed
+                .map(|setting| {
+                    view! {
+                        <div class="setting">
+                            <dt translate="no">
+                                <code>{setting.name}</code>
+                            </dt>
+                            <dd class="data" translate="no">
+                                {move || settings.with(|s| setting.get(s))}
+                            </dd>
+                            <dd>{setting.description}</dd>
+                        </div>
+                    }
+                })
+                .collect_view()}
         </dl>
     }
 }

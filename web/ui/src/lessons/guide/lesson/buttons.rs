@@ -157,18 +157,37 @@ pub fn Buttons(
     };
     view! {
         <div class="acts">
-            <button type="button" data-testid="step-before" hidden=is_stoppable
+            <button
+                type="button"
+                data-testid="step-before"
+                hidden=is_stoppable
                 aria-disabled=move || (!runs() || trial.shown() == 0).then_some("true")
-                title="Shows the step before" on:click=move |_| if untrack(runs) { trial.back() }>
+                title="Shows the step before"
+                on:click=move |_| {
+                    if untrack(runs) {
+                        trial.back()
+                    }
+                }
+            >
                 "Back"
             </button>
-            <button class="primary main" type="button" data-testid=hook data-puts=puts on:click=act
-                aria-disabled=move || is_off().then_some("true")>
+            <button
+                class="primary main"
+                type="button"
+                data-testid=hook
+                data-puts=puts
+                on:click=act
+                aria-disabled=move || is_off().then_some("true")
+            >
                 {label}
             </button>
-            <button type="button" data-testid=other_hook on:click=other
+            <button
+                type="button"
+                data-testid=other_hook
+                on:click=other
                 hidden=other_is_hidden
-                aria-disabled=move || other_is_off().then_some("true")>
+                aria-disabled=move || other_is_off().then_some("true")
+            >
                 {other_label}
             </button>
         </div>

@@ -61,7 +61,13 @@ pub fn Lesson(
         Some(view! {
             <p class="hint">
                 {format!("{} · {} of {} · ", place.topic, place.number, place.count)}
-                <a href=place.next_link() data-testid="skip-lesson" on:click=move |event| follow_lesson(&event, client, player.shown)>"Skip this lesson"</a>
+                <a
+                    href=place.next_link()
+                    data-testid="skip-lesson"
+                    on:click=move |event| follow_lesson(&event, client, player.shown)
+                >
+                    "Skip this lesson"
+                </a>
             </p>
         })
     };
@@ -121,15 +127,40 @@ pub fn Lesson(
             <div class="head">
                 <h2 id="guide-title">{it.title.clone()}</h2>
                 <span class="label">{place}</span>
-                <button class="quiet" type="button" data-testid=move || if runs.get() { "stop-it" } else { "guide-back" } on:click=leave>
+                <button
+                    class="quiet"
+                    type="button"
+                    data-testid=move || if runs.get() { "stop-it" } else { "guide-back" }
+                    on:click=leave
+                >
                     "Leave"
                 </button>
             </div>
-            <div class="page" role="region" tabindex="0" aria-labelledby="guide-title" data-testid="lesson"
-                data-experiment=it.id.clone() data-phase=move || format!("{:?}", phase.get()) data-ended-elsewhere=trial.has_ended_elsewhere>
+            <div
+                class="page"
+                role="region"
+                tabindex="0"
+                aria-labelledby="guide-title"
+                data-testid="lesson"
+                data-experiment=it.id.clone()
+                data-phase=move || format!("{:?}", phase.get())
+                data-ended-elsewhere=trial.has_ended_elsewhere
+            >
                 {move || match phase.get() {
-                    Phase::Idle => view! { <p>{about.clone()}</p> <ObstacleMessage trial /> }.into_any(),
-                    Phase::Over => view! { {ahead} <Findings trial /> }.into_any(),
+                    Phase::Idle => {
+                        view! {
+                            <p>{about.clone()}</p>
+                            <ObstacleMessage trial />
+                        }
+                            .into_any()
+                    }
+                    Phase::Over => {
+                        view! {
+                            {ahead}
+                            <Findings trial />
+                        }
+                            .into_any()
+                    }
                     _ if !has_step.get() => ().into_any(),
                     _ => view! { <Now guide is_stopped trial is_held virtual_time /> }.into_any(),
                 }}
@@ -144,7 +175,13 @@ pub fn Lesson(
                     <a href=link target="_blank" rel="noopener" node_ref=own_cluster>
                         "Open in a new cluster"
                     </a>
-                    <CopyLink client experiment=guide.experiment action=trial.action hook="share-experiment" explains=true />
+                    <CopyLink
+                        client
+                        experiment=guide.experiment
+                        action=trial.action
+                        hook="share-experiment"
+                        explains=true
+                    />
                 </p>
             </div>
             <Buttons guide client shown=player.shown controls trial course next own_cluster is_held is_stalled />
@@ -238,7 +275,9 @@ fn ObstacleMessage(trial: Trial) -> impl IntoView {
             .map_or("obstacle", |_| "hint")
     };
     view! {
-        <p class=class role="status" data-testid="obstacle" hidden=move || words().is_empty()>{words}</p>
+        <p class=class role="status" data-testid="obstacle" hidden=move || words().is_empty()>
+            {words}
+        </p>
     }
 }
 

@@ -91,19 +91,39 @@ pub fn Now(
             .then(|| terms.mark(&format!("See also: {}", others.join(", ")), &others))
     };
     view! {
-        <div class="current-step" data-testid="guide-now" role="status" class:detour=move || !is_done() && now().is_detour
-            data-step=at data-at=move || now().at data-done=is_done>
+        <div
+            class="current-step"
+            data-testid="guide-now"
+            role="status"
+            class:detour=move || !is_done() && now().is_detour
+            data-step=at
+            data-at=move || now().at
+            data-done=is_done
+        >
             <h3>{move || step.get().title}</h3>
-            <p class="obstacle" data-testid="guide-notice" hidden=move || is_done() || now().notice.is_empty()>{move || now().notice}</p>
+            <p class="obstacle" data-testid="guide-notice" hidden=move || is_done() || now().notice.is_empty()>
+                {move || now().notice}
+            </p>
             // The answer stands below it.
             <p class="predict" class:answered=is_done hidden=move || step.with(|it| it.predict.is_empty())>
                 <span id="prediction">{move || step.get().predict}</span>
                 {move || takes_answer.get().then(|| view! { <Answers guess=trial.guess step=at.get() /> })}
             </p>
-            <p class="do" hidden=is_done>{move || (!now().is_preparing).then(|| step.get().words)}</p>
-            <p class="missing" hidden=is_done>{missing}</p>
-            <p class="seen" data-testid="guide-seen" hidden=move || !is_done()>{move || verdict(trial.guess, at.get(), &told.read().seen)}{earlier}{move || told.with(|it| sentence(&it.seen))}</p>
-            <p class="why" hidden=move || !is_done() || told.with(|it| it.why.is_empty())><b>"Why? "</b>{why}</p>
+            <p class="do" hidden=is_done>
+                {move || (!now().is_preparing).then(|| step.get().words)}
+            </p>
+            <p class="missing" hidden=is_done>
+                {missing}
+            </p>
+            <p class="seen" data-testid="guide-seen" hidden=move || !is_done()>
+                {move || verdict(trial.guess, at.get(), &told.read().seen)}
+                {earlier}
+                {move || told.with(|it| sentence(&it.seen))}
+            </p>
+            <p class="why" hidden=move || !is_done() || told.with(|it| it.why.is_empty())>
+                <b>"Why? "</b>
+                {why}
+            </p>
         </div>
         <p class="terms">{others}</p>
         {terms.definition()}
