@@ -11,6 +11,7 @@ pub mod log_entry;
 pub mod logs;
 pub mod map;
 pub mod monkey;
+pub mod navigation;
 pub mod network_split;
 pub mod page_states;
 pub mod replica_differences;
@@ -56,6 +57,9 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, first_visit::failover_before_the_first_frame),
     entry!(CHROMIUM, first_visit::panels_are_built_when_opened),
     entry!(CHROMIUM of BOTH, first_visit::settings_kept),
+    entry!(CHROMIUM, navigation::an_old_result_does_not_return),
+    entry!(CHROMIUM of BOTH, navigation::escape_works_in_a_nodes_view),
+    entry!(CHROMIUM, navigation::scripts_highlight_their_controls).quick(),
     entry!(CHROMIUM, network_split::walls),
     entry!(CHROMIUM of BOTH, timeline::look_back_at_keys),
     entry!(CHROMIUM, page_states::page_states),
