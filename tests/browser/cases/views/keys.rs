@@ -125,6 +125,21 @@ pub async fn a_delete_can_be_undone(case: &Case) -> Result<()> {
     tab.claims("result", "unchanged=true").await?;
     tab.ensure_value("blob", "newer").await?;
 
+    // Two deletes that wait at the same time are undone one after the other.
+    tab.put("other", "1").await?;
+    tab.says("edit-key-other", "1").await?;
+    tab.call("pause", json!([1])).await?;
+    for key in ["blob", "other"] {
+        tab.press(&format!("delete-key-{key}")).await?;
+    }
+    tab.call("resume", json!([1])).await?;
+    for key in ["other", "blob"] {
+        tab.says("undo-delete", key).await?;
+        tab.press("undo-delete").await?;
+    }
+    tab.until("await tabraft.get('blob') === 'newer' && await tabraft.get('other') === '1'")
+        .await?;
+
     // A delete that still waits for its read must not remove what is written after it.
     tab.says("edit-key-blob", "newer").await?;
     tab.call("pause", json!([1])).await?;

@@ -18,6 +18,8 @@ const KEY_SHOWN: usize = 40;
 pub struct Editable {
     pub key: String,
     pub value: String,
+    /// Whether this is what the key had at a moment of the past.
+    pub is_from_past: bool,
 }
 
 /// Why the form can't take a row of the list.
@@ -101,12 +103,19 @@ pub fn editable(row: &Pair, stored: &[(Bytes, Bytes)]) -> Result<Editable, Obsta
     Ok(Editable {
         key: key.to_owned(),
         value: value.to_owned(),
+        is_from_past: stored.is_empty(),
     })
 }
 
 impl Editable {
-    /// Says how much the field contains if the visitor can see only a small part of it.
+    /// Says what the visitor can't see in the field: that its value is old, or how much of it is out of view.
     pub fn remark(&self) -> Option<String> {
+        if self.is_from_past {
+            return Some(format!(
+                "This is the value that {} had at that past moment. If you write it, it replaces the present value.",
+                quoted_key(&self.key)
+            ));
+        }
         let lines = self.value.split('\n').count() as u64;
         (lines > 1 || is_long(&self.value)).then(|| {
             format!(

@@ -2,6 +2,7 @@
 
 pub mod cells;
 pub mod compare;
+pub mod deletes;
 pub mod edit;
 pub mod past_remark;
 pub mod places;

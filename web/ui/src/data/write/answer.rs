@@ -28,7 +28,6 @@ pub fn Answer(
         action,
         unanswered,
         stored,
-        deletes,
         remark,
         ..
     } = form;
@@ -83,13 +82,13 @@ pub fn Answer(
                     type="button"
                     data-testid="undo-delete"
                     title="Writes the deleted value again, unless the key has a new one"
-                    hidden=move || deletes.undo_label().is_none() || action.is_waiting() || action.is_refused()
+                    hidden=move || form.undo_label().is_none() || action.is_waiting() || action.is_refused()
                     on:click=once_per_click(move || {
                         focus_where_it_is(place.get_untracked().as_ref());
                         form.undo_delete();
                     })
                 >
-                    {move || deletes.undo_label()}
+                    {move || form.undo_label()}
                 </button>
                 <button
                     class="link again"

@@ -1,5 +1,6 @@
 //! Deletes a key, and restores it if the visitor undoes that.
 
+use bytes::Bytes;
 use leptos::prelude::*;
 
 use super::form::Form;
@@ -9,6 +10,7 @@ use crate::cluster::map::client::Outcome;
 use crate::widgets::action::Said;
 use model::recording::command::key_end;
 use model::{ApiError, CallOptions, Consistency};
+use view_model::keys::deletes::{DeleteId, Deleted};
 use view_model::keys::edit::quoted_key;
 use view_model::navigation::replays::ReplayInput;
 use view_model::text::bidi::isolated;
@@ -19,36 +21,6 @@ const BRIEF_READ_MS: f64 = 1_000.0;
 
 /// Maximum length of the key on the button that undoes a delete, in characters.
 const KEY_ON_BUTTON: usize = 12;
-
-/// The form's deletes. Each one first reads the key's value, so that it can be undone.
-#[derive(Clone, Copy, Default)]
-pub struct Deletes {
-    /// The keys whose values are being read.
-    reading: StoredValue<Vec<String>>,
-    last: RwSignal<Option<Deleted>>,
-}
-
-/// A key and the value that it had just before it was deleted.
-#[derive(Clone, PartialEq)]
-struct Deleted {
-    key: String,
-    value: Vec<u8>,
-}
-
-impl Deletes {
-    /// Call this when the visitor writes a key. An earlier delete of that key that is still reading is dropped, because it
-    /// would otherwise follow the write and remove it.
-    pub fn on_write(self, key: &str) {
-        self.reading.write_value().retain(|other| other != key);
-        self.last.set(None);
-    }
-
-    /// The label of the button that undoes the last delete. `None` if there is nothing to undo.
-    pub fn undo_label(self) -> Option<String> {
-        let key = key_end(&self.last.read().as_ref()?.key, KEY_ON_BUTTON);
-        Some(format!("Undo: restore “{}”", isolated(&plain(&key))))
-    }
-}
 
 impl Form {
     /// Deletes a key of the list. A click there can be a slip, so nothing is deleted that couldn't be restored.
@@ -66,45 +38,53 @@ impl Form {
         if !self.action.may_act() {
             return;
         }
-        self.begin_write(&key);
-        self.deletes.reading.write_value().push(key.clone());
+        self.begin_request();
+        let id = self.deletes.write().begin(&key);
         let options = self.choice.options();
+        let waiting = format!("{} is read first, and then deleted.", quoted_key(&key));
         self.action.run(async move {
             let read = self.read_for_undo(&key, must_be_undoable, options).await;
-            let mut reading = self.deletes.reading.get_value();
-            if !reading.contains(&key) {
-                // The result of the later request is shown.
+            if !self.deletes.write().end_read(id) {
+                // The visitor has written the key since, and the result of that write is shown.
                 return Ok(String::new().into());
             }
-            reading.retain(|other| *other != key);
-            self.deletes.reading.set_value(reading);
-            match read {
-                Err(error) if must_be_undoable => Err(not_deleted(&key, error)),
-                read => self.send_delete(key, read.ok().flatten(), options).await,
-            }
+            let value = match read {
+                Err(error) if must_be_undoable => return Err(not_deleted(&key, error)),
+                read => read.ok().flatten(),
+            };
+            self.send_delete(id, key, value, options).await
         });
+        if must_be_undoable {
+            self.action.advise(waiting);
+        }
+    }
+
+    /// The label of the button that undoes the last delete. `None` if there is nothing to undo.
+    pub fn undo_label(self) -> Option<String> {
+        let key = key_end(&self.deletes.read().next_to_undo()?.key, KEY_ON_BUTTON);
+        Some(format!("Undo: restore “{}”", isolated(&plain(&key))))
     }
 
     /// Restores the key that was deleted last, unless somebody has written it since. If the request fails, the offer stays.
     pub fn undo_delete(self) {
-        let Some(deleted) = self.deletes.last.get_untracked() else {
+        let Some(Deleted { id, key, value }) =
+            self.deletes.read_untracked().next_to_undo().cloned()
+        else {
             return;
         };
-        self.replay.send(ReplayInput::WriteBegan);
-        self.remark.set(None);
+        self.begin_request();
         let options = self.choice.options();
         self.action.run(timed(self.client, async move {
-            let Deleted { key, value } = &deleted;
             let cluster = self.client.cluster();
-            let restore = cluster.data.cas(key, None, value.clone().into(), options);
-            let label = with_verb("restore", key);
+            let restore = cluster.data.cas(&key, None, value, options);
+            let label = with_verb("restore", &key);
             let result = self
                 .requests
                 .track(label, options.node, Outcome::Answered, restore)
                 .await?;
-            self.deletes.last.write().take_if(|last| *last == deleted);
+            self.deletes.write().end_undo(id);
             self.replay.send(ReplayInput::WriteCommitted(result.index));
-            let key = quoted_key(key);
+            let key = quoted_key(&key);
             let what = if result.effect {
                 format!("Restored {key}")
             } else {
@@ -119,7 +99,7 @@ impl Form {
         key: &str,
         is_required: bool,
         mut options: CallOptions,
-    ) -> Result<Option<Vec<u8>>, ApiError> {
+    ) -> Result<Option<Bytes>, ApiError> {
         if !is_required {
             // A simulation can be rewound, and a read would add messages to those that the visitor wants to watch.
             if self.client.capabilities().time {
@@ -129,14 +109,19 @@ impl Form {
         }
         // A stale read could return an older value than the one that is deleted.
         options.consistency = Consistency::Linearizable;
-        let value = self.client.cluster().data.get(key, options).await?;
-        Ok(value.map(Vec::from))
+        let cluster = self.client.cluster();
+        let read = cluster.data.get(key, options);
+        let label = with_verb("read", key);
+        self.requests
+            .track(label, options.node, Outcome::Answered, read)
+            .await
     }
 
     async fn send_delete(
         self,
+        id: DeleteId,
         key: String,
-        value: Option<Vec<u8>>,
+        value: Option<Bytes>,
         options: CallOptions,
     ) -> Result<Said, ApiError> {
         let cluster = self.client.cluster();
@@ -154,7 +139,7 @@ impl Form {
                 Err(error) => !error.says_nothing_happened(),
             };
             if let Some(value) = value.filter(|_| may_have_deleted) {
-                self.deletes.last.set(Some(Deleted { key, value }));
+                self.deletes.write().offer_undo(Deleted { id, key, value });
             }
             let result = result?;
             self.replay.send(ReplayInput::WriteCommitted(result.index));

@@ -2,7 +2,6 @@
 
 use leptos::prelude::*;
 
-use super::delete::Deletes;
 use super::requests::{Requests, pair, with_verb};
 use super::result::{put_result, quoted, timed, written};
 use crate::cluster::controls::read_target::word;
@@ -13,6 +12,7 @@ use crate::state::replay::Replay;
 use crate::widgets::action::ActionStatus;
 use browser::clock;
 use model::{CallOptions, Code, Consistency};
+use view_model::keys::deletes::Deletes;
 use view_model::navigation::replays::ReplayInput;
 
 #[derive(Clone, Copy)]
@@ -30,18 +30,22 @@ pub struct Form {
     pub unanswered: RwSignal<Option<(String, String)>>,
     /// The entry of the last put that has succeeded.
     pub stored: RwSignal<Option<u64>>,
-    pub deletes: Deletes,
+    pub deletes: RwSignal<Deletes>,
     /// A sentence about the row that was last pressed in the list of keys. The next request clears it.
     pub remark: RwSignal<Option<String>>,
 }
 
 impl Form {
-    /// Clears what the page says about earlier requests.
-    pub(super) fn begin_write(self, key: &str) {
+    /// Clears what the page says about earlier requests. Call this before any request that changes a key.
+    pub(super) fn begin_request(self) {
         self.replay.send(ReplayInput::WriteBegan);
         self.unanswered.set(None);
         self.remark.set(None);
-        self.deletes.on_write(key);
+    }
+
+    fn begin_write(self, key: &str) {
+        self.begin_request();
+        self.deletes.write().on_write(key);
     }
 
     pub fn put(self, write: (String, String), node: Option<u64>) {

@@ -16,7 +16,6 @@ use leptos::prelude::*;
 use leptos::web_sys::SubmitEvent;
 
 use self::answer::Answer;
-use self::delete::Deletes;
 use self::example::Example;
 use self::fields::{CompareAndSwap, KeyField, ValueField, focus_at_end, focused_textarea};
 use self::form::Form;
@@ -67,7 +66,7 @@ pub fn Write(
         typed,
         unanswered: RwSignal::new(None),
         stored: RwSignal::new(None),
-        deletes: Deletes::default(),
+        deletes: RwSignal::default(),
         remark: RwSignal::new(None),
     };
     let next_example = move || {

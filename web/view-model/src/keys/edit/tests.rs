@@ -132,10 +132,19 @@ fn line_endings_outside_of_a_replacement_stay_wherever_the_cursor_is() {
 #[test]
 fn only_a_value_that_is_mostly_out_of_view_gets_a_remark() {
     let remark = |value: &str| {
-        let (key, value) = ("k".to_owned(), value.to_owned());
-        Editable { key, value }.remark()
+        let present = [stored(b"k", value.as_bytes())];
+        editable(&pair(&present[0]), &present).ok()?.remark()
     };
     assert_eq!(remark("apple"), None);
     assert!(remark("a\nb\n").is_some_and(|text| text.contains("4 B in 3 lines")));
     assert!(remark(&"x".repeat(300)).is_some_and(|text| text.contains("300 B in 1 line")));
+}
+
+#[test]
+fn a_value_from_the_past_comes_with_a_warning() {
+    let form = editable(&pair(&stored(b"k", b"old")), &[]).expect("the row has the whole value");
+    assert!(
+        form.remark()
+            .is_some_and(|text| text.contains("replaces the present value"))
+    );
 }
