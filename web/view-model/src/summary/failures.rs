@@ -16,8 +16,11 @@ impl Summary {
             else {
                 continue;
             };
-            // The sentences for these two codes already say all that is known.
-            if matches!(code, Code::StorageMiscounted | Code::Unreachable) {
+            // The sentences for these codes already name the cause, and the repair follows from it.
+            if matches!(
+                code,
+                Code::StorageFull | Code::StorageMiscounted | Code::Unreachable
+            ) {
                 continue;
             }
             // Until the tab is reloaded, a restart can only fail again. So this failure matters most.

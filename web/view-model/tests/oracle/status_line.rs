@@ -17,7 +17,7 @@ fn problem(id: u64, epoch: u64) -> Option<Code> {
     let codes = [
         Code::TabAsleep,
         Code::StorageStuck,
-        Code::StorageFull,
+        Code::StorageError,
         Code::Damaged,
         Code::Damaged,
     ];
@@ -34,7 +34,7 @@ pub fn check(
 ) -> Result<(), String> {
     for node in &mut status.nodes {
         (node.state, node.problem_code) = match (node.state, problem(node.id, node.epoch)) {
-            (State::Stopped, code @ Some(Code::StorageFull | Code::Damaged)) if node.epoch > 0 => {
+            (State::Stopped, code @ Some(Code::StorageError | Code::Damaged)) if node.epoch > 0 => {
                 (State::Failed, code)
             }
             both @ ((State::Paused, Some(Code::TabAsleep))
