@@ -243,6 +243,13 @@ impl Tab {
         Ok(chain.move_to_element_center(&element).perform().await?)
     }
 
+    /// Clicks where the pointer is, without moving it.
+    pub async fn click_in_place(&self) -> Result<()> {
+        let driver = self.in_front().await?;
+        let chain = driver.action_chain_with_delay(Some(Duration::ZERO), None);
+        Ok(chain.click().perform().await?)
+    }
+
     pub async fn double_click(&self, name: &str) -> Result<()> {
         self.bring_to_rest(name).await?;
         let driver = self.browser.driver_at(&self.window).await?;

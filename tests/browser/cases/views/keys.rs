@@ -90,6 +90,14 @@ pub async fn rows_stay_while_the_list_is_in_use(case: &Case) -> Result<()> {
     tab.execute("document.querySelector('.answer').style.height = ''")
         .await?;
 
+    // If the whole page moves by a row, the click isn't meant for the key that is now under the pointer.
+    tab.execute("document.querySelector('.recent ul').style.translate = '0 -1.5rem'")
+        .await?;
+    tab.click_in_place().await?;
+    tab.says("key-remark", "“b”").await?;
+    tab.ensure_value("b", "2").await?;
+
+    tab.focus("get").await?;
     tab.point_at("get").await?;
     lists("new,b,c").await
 }
