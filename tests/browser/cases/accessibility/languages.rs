@@ -152,6 +152,8 @@ pub async fn typed_and_seen(case: &Case) -> Result<()> {
 }
 
 async fn any_keyboard(tab: &Tab) -> Result<()> {
+    // The page focuses the key's field once it has drawn the nodes. Later, that would pass for the effect of a shortcut.
+    tab.until_focused("key").await?;
     // The typed character, the position of its key on the keyboard, and where the shortcut leads.
     let keys = json!([
         ["ц", "KeyW", "key"],
