@@ -9,7 +9,7 @@ use tabraft_browser_tests::runner::Missing;
 
 use super::split::{REST, needs_split};
 
-/// With brotli at its best quality, as `make bench PARTS=load` measures it. A commit that raises this must say why.
+/// The limit for the sum of the files, each compressed with brotli at its best quality. A commit that raises this must say why.
 const BUDGET_BYTES: u64 = 1_168_000;
 
 /// Prints the sum of the files' compressed sizes. Node.js has brotli built in, so the tests need not compile one.
