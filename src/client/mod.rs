@@ -312,6 +312,18 @@ impl Client {
         self.target
     }
 
+    /// The session and the sequence number of a write, which identify it in the nodes' logs. `None` before the call has been sent,
+    /// and after it has ended.
+    pub fn session_and_seq(&self, call: u64) -> Option<(u64, u64)> {
+        let mut requests = self.in_flight.values();
+        requests.find_map(|request| match (request.purpose, &request.ask) {
+            (Purpose::Call(id), Ask::Write { session, seq, .. }) if id == call => {
+                Some((*session, *seq))
+            }
+            _ => None,
+        })
+    }
+
     /// Whether nothing is queued or in flight.
     pub fn is_idle(&self) -> bool {
         self.in_flight.is_empty() && !self.has_queued()

@@ -50,7 +50,8 @@ impl Client {
             Operation::Other(ask) => ask,
             Operation::Write(op) if self.writes == Writes::OnceWithoutSession => Ask::Write {
                 session: NO_SESSION,
-                seq: 0,
+                // The nodes ignore this number. It lets the host tell this write from those of other clients in a log.
+                seq: self.id.wrapping_add(self.next_request),
                 answered_below: 0,
                 op,
             },

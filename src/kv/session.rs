@@ -35,6 +35,19 @@ pub enum Admission {
     Refused(Refusal),
 }
 
+/// What the session table knows about one write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WriteState {
+    /// The write was applied, with this result.
+    Applied(Applied),
+    /// The write has not been applied. It would be applied if it were committed now.
+    Awaited,
+    /// The client no longer waits for the write, so any further copy is ignored. The table doesn't say whether it was applied before.
+    Ended,
+    /// The table has no such session.
+    NoSession,
+}
+
 impl Sessions {
     pub fn len(&self) -> usize {
         self.0.len()
@@ -84,6 +97,17 @@ impl Sessions {
             return Admission::Refused(Refusal::WindowFull);
         }
         Admission::New
+    }
+
+    pub(super) fn write_state(&self, session: u64, seq: u64) -> WriteState {
+        let Some(session) = self.0.get(&session) else {
+            return WriteState::NoSession;
+        };
+        match session.answers.get(&seq) {
+            Some(applied) => WriteState::Applied(*applied),
+            None if seq < session.answered_below => WriteState::Ended,
+            None => WriteState::Awaited,
+        }
     }
 
     /// Stores the answer to a write for which [`Sessions::admit`] returned [`Admission::New`].

@@ -9,7 +9,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::command::{Command, Op, Outcome, Refusal};
 use super::last_written::LastWritten;
-use super::session::{Admission, Sessions};
+use super::session::{Admission, Sessions, WriteState};
 use crate::planted::{self, Bug};
 
 /// The position of a command in the log, and its result.
@@ -139,6 +139,11 @@ impl Store {
             }
         };
         self.pairs_digest = self.pairs_digest.wrapping_add(added).wrapping_sub(removed);
+    }
+
+    /// Looks up write `seq` of a session in the session table.
+    pub fn write_state(&self, session: u64, seq: u64) -> WriteState {
+        self.sessions.write_state(session, seq)
     }
 
     pub fn get(&self, key: &str) -> Option<&Bytes> {

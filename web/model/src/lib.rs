@@ -9,6 +9,7 @@
 //! - [`settings`]: URL parameters, the settings that can change, and the activities that change them for a while
 //! - [`protocol`]: the channels, locks and messages of tabs and workers
 //! - [`worker`]: what a worker keeps beside its node
+//! - [`outcome`]: finds out what became of a write that got no answer
 //! - [`archive`]: keeps the committed log outside the nodes, and makes new nodes from it
 //! - [`recording`]: what the nodes report about the past
 //! - [`experiments`]: measurements, loads and the ledger of acknowledged writes
@@ -21,6 +22,7 @@ pub mod archive;
 pub mod cluster;
 pub mod experiments;
 pub mod lessons;
+pub mod outcome;
 pub mod protocol;
 pub mod recording;
 pub mod settings;

@@ -1,7 +1,8 @@
 //! Compares what the views say with what happened in a simulated cluster.
 //!
 //! [`cluster`] runs the scenario of a seed through the real recorder, and keeps the [`truth`]. [`page`]
-//! gets the reports late, and the other modules check what it would show and claim. Odd seeds have the paper's rules.
+//! gets the reports late, and the other modules check what it would show and claim. [`outcomes`] follows writes that got no answer, in
+//! runs of its own. Odd seeds have the paper's rules.
 //!
 //! `ORACLE_SEEDS=10000` runs that many seeds, and `ORACLE_SEED=17` one.
 
@@ -10,6 +11,7 @@ mod cluster;
 mod drawing;
 mod kinds;
 mod notes;
+mod outcomes;
 mod page;
 mod replays;
 mod status_line;
@@ -24,7 +26,7 @@ use self::cluster::Cluster;
 
 const SEEDS: u64 = 40;
 /// Seeds with kinds of claims that the first ones lack. With `--nocapture`, a run prints a seed for each kind.
-const RARE: &[u64] = &[50, 57, 114, 312, 420];
+const RARE: &[u64] = &[50, 57, 114, 312, 420, 798];
 
 /// Ends a check with a sentence that says what is false.
 macro_rules! ensure {
@@ -38,7 +40,9 @@ macro_rules! ensure {
 use ensure;
 
 fn check(seed: u64) -> Result<(), String> {
-    check_with(seed, seed % 2 == 1)
+    let is_paper = seed % 2 == 1;
+    check_with(seed, is_paper)?;
+    outcomes::check(seed, is_paper)
 }
 
 fn check_with(seed: u64, is_paper: bool) -> Result<(), String> {
@@ -132,7 +136,15 @@ fn the_views_say_only_what_happened() {
         let views = std::collections::BTreeSet::from_iter(seen.keys().map(|(view, _)| *view));
         assert_eq!(
             views,
-            ["detail", "difference", "refusal", "replay", "status"].into()
+            [
+                "detail",
+                "difference",
+                "outcome",
+                "refusal",
+                "replay",
+                "status"
+            ]
+            .into()
         );
         assert!(
             seen.values().all(Option::is_some),
