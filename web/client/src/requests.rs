@@ -16,13 +16,23 @@ use crate::leak;
 use browser::channel::{Channel, bytes_of};
 use browser::clock::cluster_ms;
 use browser::deadline::call_clock_ms;
-use model::Traffic;
+use model::outcome::WriteId;
 use model::protocol::names;
+use model::{CallOptions, Traffic};
 
 const TICK_MS: u32 = 25;
 
 /// Who waits for a call, and when it was made on the cluster's clock.
 type Caller = (oneshot::Sender<Result<Answer, Error>>, f64);
+
+/// The write whose outcome the page follows.
+#[derive(Clone, Copy)]
+struct Followed {
+    ticket: u64,
+    call: u64,
+    /// `None` until the client has sent the write.
+    write: Option<WriteId>,
+}
 
 pub struct Requests {
     cluster: &'static str,
@@ -35,6 +45,7 @@ pub struct Requests {
     ticker: RefCell<Option<Interval>>,
     will_flush: Cell<bool>,
     asked_node: Cell<u64>,
+    followed: Cell<Option<Followed>>,
 }
 
 impl Requests {
@@ -54,6 +65,7 @@ impl Requests {
             ticker: RefCell::default(),
             will_flush: Cell::new(false),
             asked_node: Cell::new(0),
+            followed: Cell::new(None),
         });
         let inbox = Channel::receiver(&names::client_channel(cluster, id), |message| {
             if let Some(Ok(envelope)) = bytes_of(&message).map(|bytes| Envelope::decode(&bytes)) {
@@ -64,22 +76,30 @@ impl Requests {
         Ok(requests)
     }
 
-    /// Sends an operation to the leader, or only to `node`, and retries it until the timeout.
+    /// Sends an operation to the leader, or only to the node that the options name, and retries it until the timeout.
     pub async fn call(
         &'static self,
         operation: Operation,
-        node: Option<u64>,
-        timeout_ms: f64,
+        options: CallOptions,
     ) -> Result<Answer, Error> {
         self.last_call.update(|id| id + 1);
         let (id, now_ms) = (self.last_call.get(), cluster_ms());
         let (sender, receiver) = oneshot::channel();
         self.callers.borrow_mut().insert(id, (sender, now_ms));
+        if let Some(ticket) = options.ticket
+            && self.followed.get().is_none_or(|last| last.ticket < ticket)
+        {
+            self.followed.set(Some(Followed {
+                ticket,
+                call: id,
+                write: None,
+            }));
+        }
         self.handle(Input::Call(Call {
             id,
             operation,
-            node,
-            deadline_ms: call_clock_ms() + timeout_ms,
+            node: options.node,
+            deadline_ms: call_clock_ms() + options.timeout_ms,
         }));
         receiver.await.unwrap_or(Err(Error::Cancelled))
     }
@@ -92,6 +112,17 @@ impl Requests {
         let (is_tick, is_flush) = (matches!(input, Input::Tick), matches!(input, Input::Flush));
         let mut client = self.client.borrow_mut();
         client.handle(call_clock_ms(), input);
+        // Only a flush sends a call for the first time.
+        if is_flush
+            && let Some(followed) = self
+                .followed
+                .get()
+                .filter(|followed| followed.write.is_none())
+            && let Some((session, seq)) = client.session_and_seq(followed.call)
+        {
+            let write = Some(WriteId { session, seq });
+            self.followed.set(Some(Followed { write, ..followed }));
+        }
         while let Some(output) = client.poll() {
             match output {
                 // If it is lost, it is retried.
@@ -120,6 +151,18 @@ impl Requests {
             self.ticker.take();
             self.channels.take();
         }
+    }
+
+    /// The write that was sent with this ticket, and whether its call still waits for an answer.
+    pub fn followed_write(&self, ticket: u64) -> Option<(WriteId, bool)> {
+        let followed = self
+            .followed
+            .get()
+            .filter(|followed| followed.ticket == ticket)?;
+        Some((
+            followed.write?,
+            self.callers.borrow().contains_key(&followed.call),
+        ))
     }
 
     /// The node to which the last write or read of a key was sent, or 0.

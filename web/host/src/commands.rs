@@ -78,6 +78,9 @@ impl Replica {
                 CommandResult::Ticks(self.0.node.borrow().extra_timeout_ticks())
             }
             NodeCommand::OtherKeys => CommandResult::Keys(test_keys::others(&self.0.node.borrow())),
+            NodeCommand::FindWrite(search) => {
+                CommandResult::Finding(search.run(&self.0.node.borrow()))
+            }
             NodeCommand::NewestKeys => {
                 CommandResult::Keys(effect::newest_keys(&self.0.node.borrow()))
             }

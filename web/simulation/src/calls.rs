@@ -51,6 +51,7 @@ impl Stage {
                         | NodeCommand::Entry(_)
                         | NodeCommand::NewestKeys
                         | NodeCommand::OtherKeys
+                        | NodeCommand::FindWrite(_)
                         | NodeCommand::Commands(..)
                 )
         ) {
@@ -237,6 +238,7 @@ impl Stage {
             NodeCommand::Entry(_)
             | NodeCommand::NewestKeys
             | NodeCommand::OtherKeys
+            | NodeCommand::FindWrite(_)
             | NodeCommand::Commands(..) => {
                 let node = self.world.hosts.get(&id).and_then(Host::node);
                 let Some(node) = node else {
@@ -250,6 +252,7 @@ impl Stage {
                     NodeCommand::Commands(first, last) => {
                         CommandResult::Commands(entry::commands(node, first, last))
                     }
+                    NodeCommand::FindWrite(search) => CommandResult::Finding(search.run(node)),
                     NodeCommand::OtherKeys => CommandResult::Keys(test_keys::others(node)),
                     _ => CommandResult::Keys(effect::newest_keys(node)),
                 });

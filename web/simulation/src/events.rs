@@ -268,6 +268,11 @@ fn request(request: &Request) -> String {
     match &request.ask {
         Ask::OpenSession => "“I am a new client”".to_owned(),
         Ask::Write {
+            session, seq, op, ..
+        } if model::outcome::is_give_up(*session, *seq) => {
+            format!("“Give up on {}”", op.key())
+        }
+        Ask::Write {
             op: Op::Delete { key },
             ..
         } => format!("“Delete {key}”"),

@@ -22,6 +22,7 @@ pub(crate) mod local;
 pub mod members;
 mod messages;
 pub mod nodes;
+pub mod outcomes;
 pub(crate) mod peers;
 pub mod recent;
 mod replace_all;
@@ -47,6 +48,7 @@ use self::links::Links;
 use self::local::LocalNodes;
 use self::members::Members;
 use self::nodes::Nodes;
+use self::outcomes::Outcomes;
 use self::peers::{Connection, Peers};
 use self::revival::Reviver;
 use self::settings::LiveSettings;
@@ -81,6 +83,7 @@ pub struct Control {
     pub counter: &'static Counter,
     pub endurance: &'static Endurance,
     pub archive: &'static Archive,
+    pub outcomes: Outcomes,
     pub disks: Disks,
     pub snapshots: Snapshots,
     pub settings: LiveSettings,
@@ -113,6 +116,12 @@ impl Control {
             links: Links { peers, nodes },
             counter,
             windows: leak(Windows::new(peers, local, nodes, counter)),
+            outcomes: Outcomes {
+                peers,
+                nodes,
+                ticket: Default::default(),
+                is_giving_up: Default::default(),
+            },
             disks: Disks {
                 peers,
                 nodes,

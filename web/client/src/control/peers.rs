@@ -28,7 +28,7 @@ use model::protocol::simulated::ToSimulation;
 use model::recording::event::Occurrence;
 use model::recording::point::Ending;
 use model::worker::report::status_of;
-use model::{ApiError, Event, FaultyLink, NodeStatus, State, Update};
+use model::{ApiError, CallOptions, Event, FaultyLink, NodeStatus, State, Update};
 use storage::registry;
 
 /// How long to wait for a node's status before using the last known one, in milliseconds.
@@ -175,13 +175,25 @@ impl Peers {
         node: Option<u64>,
         timeout_ms: f64,
     ) -> Result<Answer, ApiError> {
-        let answer = self
-            .connected()
-            .await?
-            .requests
-            .call(operation, node, timeout_ms)
-            .await;
-        answer.map_err(|error| self.state().explain(ticking_ms(), error, node, timeout_ms))
+        let options = CallOptions {
+            node,
+            timeout_ms,
+            ..CallOptions::default()
+        };
+        self.call(operation, options).await
+    }
+
+    pub async fn call(
+        &self,
+        operation: Operation,
+        options: CallOptions,
+    ) -> Result<Answer, ApiError> {
+        let requests = self.connected().await?.requests;
+        let answer = requests.call(operation, options).await;
+        answer.map_err(|error| {
+            self.state()
+                .explain(ticking_ms(), error, options.node, options.timeout_ms)
+        })
     }
 
     pub(super) fn on_status(&'static self, tab: TabId, status: NodeStatus) {

@@ -6,12 +6,13 @@ use std::rc::Rc;
 use bytes::Bytes;
 use tabraft::check::linear::Position;
 use tabraft::client::Operation;
-use tabraft::kv::{Op, Outcome};
+use tabraft::kv::Op;
 use tabraft::wire::{Answer, Ask, Read};
 
 use super::peers::Peers;
 use crate::data::store::{Pair, Store, StoreFuture, Watch};
 use crate::state::updates::Subscriber;
+use model::outcome::search::has_effect;
 use model::{ApiError, CallOptions, Consistency, Update, Written};
 
 pub struct NodeStore(pub &'static Peers);
@@ -30,9 +31,7 @@ impl NodeStore {
                 peers.state().check_listed(id)?;
                 return Err(ApiError::not_running(id));
             }
-            let answer = peers
-                .request(operation, options.node, options.timeout_ms)
-                .await?;
+            let answer = peers.call(operation, options).await?;
             result(answer).ok_or_else(ApiError::wrong_answer)
         })
     }
@@ -44,10 +43,7 @@ impl Store for NodeStore {
             Answer::Applied(applied) => Some(Written {
                 index: applied.index,
                 term: applied.term,
-                effect: !matches!(
-                    applied.outcome,
-                    Outcome::Deleted { existed: false } | Outcome::Swapped(false)
-                ),
+                effect: has_effect(applied),
             }),
             _ => None,
         })

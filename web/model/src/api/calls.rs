@@ -24,6 +24,8 @@ pub struct CallOptions {
     /// The node to ask instead of the leader.
     pub node: Option<u64>,
     pub consistency: Consistency,
+    /// Marks a write whose [outcome](crate::outcome) the page follows. Later writes have larger tickets.
+    pub ticket: Option<u64>,
 }
 
 impl Default for CallOptions {
@@ -32,6 +34,7 @@ impl Default for CallOptions {
             timeout_ms: 5000.0,
             node: None,
             consistency: Consistency::Linearizable,
+            ticket: None,
         }
     }
 }

@@ -11,6 +11,7 @@ use crate::api::faults::{DiskFault, FaultyLink};
 use crate::api::status::NodeStatus;
 use crate::archive::{ArchiveStatus, RestoreStatus};
 use crate::experiments::ledger::Ledger;
+use crate::outcome::search::{Finding, Search};
 use crate::protocol::names::TabId;
 use crate::recording::command::CommandAt;
 use crate::recording::entry::EntryAt;
@@ -25,7 +26,7 @@ use crate::worker::inside::{DiskPage, DiskQuery, Memory};
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both
 /// must come from the same build, but a cached worker can be older than its page.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+16");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+17");
 
 /// Everything that a worker needs to host a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -76,6 +77,8 @@ pub enum NodeCommand {
     ExtraTimeout,
     /// Return some keys that no load or speed test has written.
     OtherKeys,
+    /// Return what the node knows about a write that got no answer.
+    FindWrite(Search),
 }
 
 /// The result of a [`NodeCommand`].
@@ -89,6 +92,7 @@ pub enum CommandResult {
     Memory(Box<Memory>),
     Disk(Box<DiskPage>),
     Ticks(usize),
+    Finding(Finding),
     /// A status is serialized for scripts, which leaves out the two flags.
     Archive {
         status: Box<ArchiveStatus>,

@@ -283,6 +283,12 @@ fn request_content(requests: &[Request]) -> Option<Content> {
         (_, more @ 1..) => format!("{} requests", more + 1),
         (
             Ask::Write {
+                session, seq, op, ..
+            },
+            _,
+        ) if crate::outcome::is_give_up(*session, *seq) => with_key("give up on", op.key()),
+        (
+            Ask::Write {
                 op: Op::Delete { key },
                 ..
             },

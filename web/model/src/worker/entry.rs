@@ -6,6 +6,7 @@ use tabraft::node::entry::{Content, Slot};
 use tabraft::wire::MemberChange;
 
 use crate::EntryAt;
+use crate::outcome::is_give_up;
 use crate::recording::command::{Command, CommandAt, Skipped, Write, brief_key, brief_text};
 use crate::worker::effect::skipped;
 use crate::worker::steps::Steps;
@@ -56,6 +57,9 @@ pub(crate) fn brief(content: &Content, skipped: Option<Skipped>) -> Command {
     match content {
         Content::Empty => Command::NoOp,
         Content::Open => Command::OpenSession,
+        Content::Write { session, seq, op } if is_give_up(*session, *seq) => {
+            Command::Text(format!("give up on {}", brief_key(op.key())))
+        }
         Content::Write { op, .. } => Command::Write {
             key: brief_key(op.key()),
             write: match op {
@@ -83,12 +87,15 @@ pub(crate) fn brief(content: &Content, skipped: Option<Skipped>) -> Command {
 /// The whole key and the shortened value that an entry writes.
 fn written(slot: &Slot) -> (Option<String>, Option<String>) {
     let Slot::Entry {
-        content: Content::Write { op, .. },
+        content: Content::Write { session, seq, op },
         ..
     } = slot
     else {
         return (None, None);
     };
+    if is_give_up(*session, *seq) {
+        return (None, None);
+    }
     let value = match op {
         Op::Put { value, .. } | Op::Cas { value, .. } => Some(beginning(value).0),
         Op::Delete { .. } => None,
@@ -131,6 +138,14 @@ fn asks(content: &Content) -> (&'static str, String) {
             op,
             ..
         } => op_words(op),
+        Content::Write { session, seq, op } if is_give_up(*session, *seq) => (
+            "session",
+            format!(
+                "the client of session {session} no longer waits for its write to {}. The nodes ignore any later copy of that \
+                 write. This entry changes no data",
+                quoted(op.key().as_bytes())
+            ),
+        ),
         Content::Write { session, seq, op } => {
             let (kind, text) = op_words(op);
             (kind, format!("{text}, write {seq} of session {session}"))
