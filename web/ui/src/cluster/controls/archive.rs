@@ -103,6 +103,8 @@ pub fn WipeDisksButton(controls: Controls, action: ActionStatus) -> impl IntoVie
             class="danger"
             type="button"
             data-testid="wipe-disks"
+            // The label depends on the number of members, so the button would move when they become known.
+            hidden=move || members.read().is_empty()
             class:idle=move || controls.needs_restore()
             title="Crashes the nodes and wipes their disks. The archive stays"
             on:click=move |_| is_asking.set(true)
