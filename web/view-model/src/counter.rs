@@ -63,23 +63,24 @@ pub fn total(ledger: &Ledger, verdict: Verdict) -> String {
         }
         Verdict::Lost(lost) => format!(", {} lost", grouped(lost)),
         _ if ledger.is_waiting() => ", 1 waiting".to_owned(),
-        Verdict::Unchecked(count) => format!(", {} unchecked", grouped(count)),
+        Verdict::Unchecked(count) => format!(", {} can't be checked", grouped(count)),
         Verdict::NoneLost => ", none lost".to_owned(),
         Verdict::Unknown if ledger.saved == 0 => return String::new(),
         Verdict::Unknown if ledger.is_on => ", not checked yet".to_owned(),
         Verdict::Unknown => String::new(),
     };
-    format!("{} saved{rest}", grouped(ledger.saved))
+    format!("{} committed{rest}", grouped(ledger.saved))
 }
 
 /// The line below the bars.
 pub fn remark(ledger: &Ledger, now_ms: f64) -> Option<String> {
     if ledger.is_stalled(now_ms) {
-        return Some("Paused until a tab gets to write".to_owned());
+        return Some("The counter waits until the browser lets a tab write".to_owned());
     }
     let (first, key) = (Ledger::default().key(), ledger.key());
-    main_wait(ledger, now_ms)
-        .or_else(|| (key != first).then(|| format!("“{first}” is taken, so it writes “{key}”")))
+    main_wait(ledger, now_ms).or_else(|| {
+        (key != first).then(|| format!("“{first}” is taken, so the counter writes “{key}”"))
+    })
 }
 
 /// The present wait, or else the longest one among the bars.
@@ -92,7 +93,7 @@ fn main_wait(ledger: &Ledger, now_ms: f64) -> Option<String> {
             .take_while(|(outcome, _)| outcome.is_wait());
         (
             format!(
-                "Waiting {} s",
+                "No write for {} s",
                 periods.map(|(_, seconds)| seconds).sum::<u64>()
             ),
             ledger.periods.back()?.0,
@@ -109,7 +110,7 @@ fn main_wait(ledger: &Ledger, now_ms: f64) -> Option<String> {
             .then(|| format!(", {:.0} s ago", (now_ms - wait.ended_ms) / 1_000.0));
         (
             format!(
-                "Waited {:.1} s{}",
+                "{:.1} s of downtime{}",
                 wait.ms / 1_000.0,
                 age.unwrap_or_default()
             ),
@@ -143,13 +144,13 @@ fn none_is_called_lost_or_safe_while_writes_wait() {
     };
     assert_eq!(
         words(&ledger),
-        ["42 saved, 1 waiting", "Waiting 7 s: no leader"]
+        ["42 committed, 1 waiting", "No write for 7 s: no leader"]
     );
     ledger.periods.push_back((Outcome::Saved, 1));
-    assert_eq!(words(&ledger), ["42 saved, none lost", ""]);
+    assert_eq!(words(&ledger), ["42 committed, none lost", ""]);
     ledger.periods.push_back((Outcome::Saved, 29));
     ledger.lost = 2;
-    assert_eq!(words(&ledger), ["42 saved, 2 lost", ""]);
+    assert_eq!(words(&ledger), ["42 committed, 2 lost", ""]);
 }
 
 #[test]
@@ -179,11 +180,11 @@ fn a_short_wait_shows_but_does_not_replace_a_long_one() {
     assert_eq!(write(1, 10, Outcome::NoAnswer), (0, String::new()));
     assert_eq!(
         write(2, 700, Outcome::LinksCut),
-        (1, "Waited 0.7 s, 0 s ago: links cut".to_owned())
+        (1, "0.7 s of downtime, 0 s ago: links cut".to_owned())
     );
     write(3, 6_300, Outcome::NoMajority);
     assert_eq!(
         write(11, 300, Outcome::NoAnswer),
-        (8, "Waited 6.3 s, 2 s ago: no majority".to_owned())
+        (8, "6.3 s of downtime, 2 s ago: no majority".to_owned())
     );
 }

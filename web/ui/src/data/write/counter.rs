@@ -79,7 +79,7 @@ pub fn Counter(
                 aria-checked=move || is_on.get().to_string()
                 aria-disabled=move || action.disabled()
                 data-testid="keep-writing"
-                title="Counts up once a second, and checks that no saved number is lost"
+                title="Adds 1 to the key “count” every second, and checks that no committed number is lost"
                 on:click=move |_| switch(!is_on.get_untracked())
             >
                 "Keep writing"
