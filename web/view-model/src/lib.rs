@@ -39,3 +39,4 @@ pub mod summary;
 pub mod term_colours;
 pub mod text;
 pub mod timeline;
+pub mod write_result;

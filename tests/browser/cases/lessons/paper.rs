@@ -85,6 +85,7 @@ pub async fn write_is_sent_once(case: &Case) -> Result<()> {
     tab.call("time", json!([{ "plays": true, "speed": 10 }]))
         .await?;
     tab.fails("result", "TIMEOUT").await?;
+    tab.says("result", "greeting = hello was discarded").await?;
     tab.agreement(3).await?;
     tab.ensure_absent("greeting").await?;
     tab.press("send-again").await?;

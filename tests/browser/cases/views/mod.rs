@@ -17,6 +17,7 @@ pub mod page_states;
 pub mod replica_differences;
 pub mod same_moment;
 pub mod timeline;
+pub mod write_outcomes;
 
 use tabraft_browser_tests::entry;
 use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, NONE};
@@ -60,6 +61,9 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, navigation::an_old_result_does_not_return),
     entry!(CHROMIUM of BOTH, navigation::escape_works_in_a_nodes_view),
     entry!(CHROMIUM, navigation::scripts_highlight_their_controls).quick(),
+    entry!(CHROMIUM of ALL, write_outcomes::a_replaced_write_is_discarded).quick(),
+    entry!(CHROMIUM, write_outcomes::a_late_delete_is_committed),
+    entry!(CHROMIUM, write_outcomes::a_nodes_view_follows_its_write),
     entry!(CHROMIUM, network_split::walls),
     entry!(CHROMIUM of BOTH, timeline::look_back_at_keys),
     entry!(CHROMIUM, page_states::page_states),

@@ -10,6 +10,7 @@ use leptos::task::spawn_local;
 use super::linked_text::linked;
 use super::visible_text;
 use model::{ApiError, Code};
+use view_model::write_result::Call;
 
 /// The result of an action as a sentence, with an optional link.
 #[derive(Clone)]
@@ -29,6 +30,21 @@ pub struct Said {
 pub struct FollowUp {
     pub label: &'static str,
     pub run: Arc<dyn Fn(ActionStatus) + Send + Sync>,
+}
+
+/// A first line above a result, which names the request and says what became of it.
+#[derive(Clone, PartialEq)]
+pub struct Title {
+    pub class: &'static str,
+    /// A symbol that repeats the meaning of the colour. May be empty.
+    pub mark: &'static str,
+    /// The request. It contains the visitor's own text.
+    pub subject: String,
+    pub verdict: &'static str,
+    /// Replaces the action's own message.
+    pub details: Option<String>,
+    /// Added to the action's claims, which tests read.
+    pub claims: String,
 }
 
 impl From<String> for Said {
@@ -86,6 +102,8 @@ pub struct ActionStatus {
     since_ms: StoredValue<f64>,
     /// Whether a success disappears after a while, because it also shows elsewhere.
     passing: bool,
+    /// The number of the last action whose failure stays if it leaves the outcome open.
+    kept: StoredValue<Option<u64>>,
     viewing: Option<Viewing>,
 }
 
@@ -98,7 +116,7 @@ impl ActionStatus {
             last_live: StoredValue::new(None),
             since_ms: StoredValue::new(0.0),
             passing: false,
-
+            kept: StoredValue::new(None),
             viewing: use_context(),
         }
     }
@@ -119,7 +137,7 @@ impl ActionStatus {
             situation.inspect(|situation| situation.0.with(|_| ()));
             if matches!(&*self.outcome.read_untracked(), Outcome::Failed(error) if error.is_timeout())
             {
-                self.clear();
+                self.forget_failure();
             }
         });
         Effect::new(move |_| {
@@ -222,6 +240,33 @@ impl ActionStatus {
         matches!(*self.outcome.read(), Outcome::Waiting(_))
     }
 
+    /// Whether the action still runs, or has failed without saying that nothing happened.
+    pub fn may_take_effect(self) -> bool {
+        match &*self.outcome.read() {
+            Outcome::Waiting(_) => true,
+            Outcome::Failed(error) => !error.says_nothing_happened(),
+            Outcome::Nothing | Outcome::Done(_) => false,
+        }
+    }
+
+    /// Reads how the action has ended. `None` if no action is shown.
+    pub fn with_call<T>(self, read: impl FnOnce(Call) -> T) -> Option<T> {
+        let outcome = self.outcome.read();
+        Some(read(match &*outcome {
+            Outcome::Nothing => return None,
+            Outcome::Waiting(_) => Call::Waiting,
+            Outcome::Done(said) => Call::Answered {
+                is_unchanged: said.is_unchanged,
+            },
+            Outcome::Failed(error) => Call::Failed(error),
+        }))
+    }
+
+    /// If the running action fails and may still take effect, shows that until the next action here, whatever else happens.
+    pub fn keep_open_failure(self) {
+        self.kept.set_value(Some(self.taken.get_value()));
+    }
+
     /// Says what to do if the running action has no effect.
     pub fn advise(self, advice: String) {
         self.tell(self.taken.try_get_value(), Outcome::Waiting(advice));
@@ -269,7 +314,9 @@ impl ActionStatus {
     }
 
     pub fn forget_failure(self) {
-        if matches!(*self.outcome.read_untracked(), Outcome::Failed(_)) {
+        let is_kept = self.kept.get_value() == Some(self.taken.get_value())
+            && untrack(|| self.may_take_effect());
+        if matches!(*self.outcome.read_untracked(), Outcome::Failed(_)) && !is_kept {
             self.clear();
         }
     }
@@ -319,7 +366,12 @@ impl ActionStatus {
 /// Shows the result. The live region is always in the page, so that screen readers announce
 /// changes.
 #[component]
-pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str) -> impl IntoView {
+pub fn ActionMessage(
+    action: ActionStatus,
+    #[prop(optional)] hook: &'static str,
+    #[prop(optional)] title: Option<Memo<Option<Title>>>,
+) -> impl IntoView {
+    let title = move || title?.get();
     let (outcome, situation) = (action.outcome, use_context::<Situation>());
     // "Node 4 is cut off." must not stand below a picture from before that, or after *Heal*.
     if let Some(viewing) = action.viewing.filter(|_| action.passing) {
@@ -340,7 +392,7 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
             action.clear();
         }
     });
-    let claims = move || match &*outcome.read() {
+    let own_claims = move || match &*outcome.read() {
         Outcome::Nothing => String::new(),
         Outcome::Waiting(_) => "Waiting".to_owned(),
         Outcome::Done(Said {
@@ -351,17 +403,23 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
         Outcome::Done(_) => "Done".to_owned(),
         Outcome::Failed(error) => format!("Failed {}", error.code.name()),
     };
-    let class = move || match outcome.get() {
-        Outcome::Failed(_) => "told bad",
-        _ => "told",
+    let claims = move || own_claims() + &title().map(|title| title.claims).unwrap_or_default();
+    let class = move || match (title(), outcome.get()) {
+        (Some(title), _) => format!("told titled {}", title.class),
+        (None, Outcome::Failed(_)) => "told bad".to_owned(),
+        (None, _) => "told".to_owned(),
     };
+    let details = Memo::new(move |_| title()?.details);
     view! {
         <p class=class role="status" data-claims=claims data-testid=(!hook.is_empty()).then_some(hook)>
             {move || {
                 action.is_from_elsewhere().then(|| view! { <span data-claims="Live">"In the live cluster: "</span> })
             }}
+            {move || title().map(title_line)}
             {move || match outcome.get() {
+                _ if details.read().is_some() => details.get().into_any(),
                 Outcome::Nothing => ().into_any(),
+                Outcome::Waiting(advice) if title().is_some() => linked(&advice),
                 Outcome::Waiting(advice) => linked(format!("Waiting… {advice}").trim_end()),
                 Outcome::Done(Said { sentence, link, next, .. }) => {
                     let link = link
@@ -405,14 +463,22 @@ pub fn ActionMessage(action: ActionStatus, #[prop(optional)] hook: &'static str)
                     let has_changed = Memo::new(move |had| had == Some(&true) || now() != then);
                     let past = error.past.unwrap_or_else(|| format!("Earlier: {}", error.message));
                     let message = move || linked(if has_changed.get() || is_past() { &past } else { &error.message });
-                    view! {
-                        {message}
-                        " "
-                        <code translate="no">{error.code.name()}</code>
-                    }
-                        .into_any()
+                    message.into_any()
                 }
             }}
         </p>
+    }
+}
+
+fn title_line(title: Title) -> impl IntoView {
+    view! {
+        <b class="verdict-line" data-mark=title.mark>
+            <bdi class="data" translate="no">
+                {title.subject}
+            </bdi>
+            " "
+            {title.verdict}
+        </b>
+        " "
     }
 }

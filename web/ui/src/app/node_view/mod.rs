@@ -14,6 +14,7 @@ use crate::cluster::controls::card_buttons::NodeViewButtons;
 use crate::cluster::map::node::LoneNode;
 use crate::cluster::notices::Notices;
 use crate::data::write::here::WriteHere;
+use crate::data::write::last_request::{LastRequest, RequestResult};
 use crate::state::live::{Client, Live};
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
@@ -81,6 +82,7 @@ pub fn NodeView(
     });
     let (look, node_controls) = (Memo::new(move |_| own.read().look), controls.node(id));
     let [written, action] = [(); 2].map(|()| ActionStatus::passing().until_any_action());
+    let last = LastRequest::new(client, shown, written);
     view! {
         <main class="node-view">
             <Notices client notices />
@@ -90,9 +92,9 @@ pub fn NodeView(
                 </Role>
                 <Data own />
                 <Log own />
-                <WriteHere client shown controls node action=written />
+                <WriteHere client shown controls node last />
                 <div class="own-results">
-                    <ActionMessage action=written hook="result" />
+                    <RequestResult last />
                     <ActionMessage action hook="node-told" />
                 </div>
                 <div class="own-buttons">

@@ -97,14 +97,7 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
             <p class="told" data-testid="keys-told" data-claims=move || source.past_claim()>
                 {move || match remark.get() {
                     Ok(remark) => visible_text::sentence(&remark),
-                    Err(error) => {
-                        view! {
-                            {error.message}
-                            " "
-                            <code translate="no">{error.code.name()}</code>
-                        }
-                            .into_any()
-                    }
+                    Err(error) => error.message.into_any(),
                 }}
             </p>
         </section>

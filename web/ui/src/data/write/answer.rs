@@ -4,8 +4,8 @@ use leptos::html;
 use leptos::prelude::*;
 
 use super::form::Form;
+use super::last_request::RequestResult;
 use crate::state::shown::Shown;
-use crate::widgets::action::ActionMessage;
 use crate::widgets::focus::focus_where_it_is;
 use crate::widgets::input::once_per_click;
 use crate::widgets::visible_text;
@@ -27,7 +27,7 @@ pub fn Answer(
         replay,
         action,
         unanswered,
-        stored,
+        last,
         remark,
         ..
     } = form;
@@ -38,7 +38,7 @@ pub fn Answer(
             action.forget_success();
         });
     }
-    // The nodes that could still commit an unanswered write may all have been replaced.
+    // A result may name a node that is no longer a member.
     Effect::new(move |before: Option<Vec<u64>>| {
         let (before, members) = (before.unwrap_or_default(), shown.members.get());
         if members.is_empty() || untrack(|| shown.is_past()) {
@@ -53,7 +53,11 @@ pub fn Answer(
     let is_early = Memo::new(move |_| {
         let is_before_answer = |at_ms| match action.entry().filter(|_| shown.capabilities.logs) {
             Some(index) => shown.status(|status| is_unanswered(status, index)),
-            None => action.since_ms() > Some(at_ms),
+            None => {
+                let is_outcome_later =
+                    last.outcome.read().is_some() && last.changed_ms.get_value() > at_ms;
+                is_outcome_later || action.since_ms() > Some(at_ms)
+            }
         };
         !shown.viewing.get() && shown.past_ms().is_some_and(is_before_answer)
     });
@@ -64,19 +68,14 @@ pub fn Answer(
     view! {
         <div class="answer-place" tabindex="-1" node_ref=place style:height=kept_height>
             // The result contains keys and values.
-            <div
-                class="answer"
-                translate="no"
-                class:early=is_early
-                class:stored=move || action.entry().is_some_and(|index| stored.get() == Some(index))
-            >
+            <div class="answer" translate="no" class:early=is_early>
                 <p class="remark" role="status" data-testid="key-remark">
                     {move || remark.get().as_deref().map(visible_text::sentence)}
                 </p>
                 <p class="waits" hidden=move || !is_early.get()>
-                    "At this moment, your last request has no answer yet."
+                    "The result of your last request comes after the moment that is shown."
                 </p>
-                <ActionMessage action hook="result" />
+                <RequestResult last />
                 <button
                     class="link again"
                     type="button"

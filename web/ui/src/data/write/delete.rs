@@ -4,10 +4,13 @@ use bytes::Bytes;
 use leptos::prelude::*;
 
 use super::form::Form;
+use super::last_request::Request;
 use super::requests::with_verb;
-use super::result::{timed, written};
+use super::result::committed;
 use crate::cluster::map::client::Outcome;
 use crate::widgets::action::Said;
+use browser::clock::ticking_ms;
+use model::outcome::WriteOutcome;
 use model::recording::command::key_end;
 use model::{ApiError, CallOptions, Consistency};
 use view_model::keys::deletes::{DeleteId, Deleted};
@@ -15,6 +18,7 @@ use view_model::keys::edit::quoted_key;
 use view_model::navigation::replays::ReplayInput;
 use view_model::text::bidi::isolated;
 use view_model::text::invisible::plain;
+use view_model::write_result::RequestKind;
 
 /// How long the form's own *Delete* waits for the value before it deletes without an offer to undo.
 const BRIEF_READ_MS: f64 = 1_000.0;
@@ -38,7 +42,7 @@ impl Form {
         if !self.action.may_act() {
             return;
         }
-        self.begin_request();
+        let begun = self.begin_request(Request::new(RequestKind::Delete, "delete", &key));
         let id = self.deletes.write().begin(&key);
         let options = self.choice.options();
         let waiting = format!("{} is read first, and then deleted.", quoted_key(&key));
@@ -52,7 +56,8 @@ impl Form {
                 Err(error) if must_be_undoable => return Err(not_deleted(&key, error)),
                 read => read.ok().flatten(),
             };
-            self.send_delete(id, key, value, options).await
+            self.send_delete(id, key, value, begun.follow(options))
+                .await
         });
         if must_be_undoable {
             self.action.advise(waiting);
@@ -72,9 +77,10 @@ impl Form {
         else {
             return;
         };
-        self.begin_request();
-        let options = self.choice.options();
-        self.action.run(timed(self.client, async move {
+        let begun = self.begin_request(Request::new(RequestKind::Swap, "restore", &key));
+        self.action.run(async move {
+            let start_ms = ticking_ms();
+            let options = begun.follow(self.choice.options());
             let cluster = self.client.cluster();
             let restore = cluster.data.cas(&key, None, value, options);
             let label = with_verb("restore", &key);
@@ -84,14 +90,24 @@ impl Form {
                 .await?;
             self.deletes.write().end_undo(id);
             self.replay.send(ReplayInput::WriteCommitted(result.index));
-            let key = quoted_key(&key);
-            let what = if result.effect {
-                format!("Restored {key}")
-            } else {
-                format!("Not restored: {key} already had a value")
-            };
-            Ok(written(self.client, &what, result))
-        }));
+            let if_unchanged = "The key already had a value.";
+            Ok(committed(self.client, result, start_ms, if_unchanged))
+        });
+    }
+
+    /// Withdraws the offer to undo a delete that turns out to have been discarded.
+    pub fn end_undo_when_discarded(self) {
+        Effect::new(move |_| {
+            if let Some(WriteOutcome::Discarded(_)) = *self.last.outcome.read()
+                && let Some(request) = self.last.request.get_untracked()
+                && request.kind == RequestKind::Delete
+            {
+                let deleted = self.deletes.read().next_to_undo().cloned();
+                if let Some(deleted) = deleted.filter(|deleted| deleted.key == request.key) {
+                    self.deletes.write().end_undo(deleted.id);
+                }
+            }
+        });
     }
 
     async fn read_for_undo(
@@ -126,31 +142,24 @@ impl Form {
     ) -> Result<Said, ApiError> {
         let cluster = self.client.cluster();
         let label = with_verb("delete", &key);
-        let quoted = quoted_key(&key);
-        timed(self.client, async move {
-            let delete = cluster.data.delete(&key, options);
-            let result = self
-                .requests
-                .track(label, options.node, Outcome::Saved, delete)
-                .await;
-            // A delete that has timed out may still take effect.
-            let may_have_deleted = match &result {
-                Ok(result) => result.effect,
-                Err(error) => !error.says_nothing_happened(),
-            };
-            if let Some(value) = value.filter(|_| may_have_deleted) {
-                self.deletes.write().offer_undo(Deleted { id, key, value });
-            }
-            let result = result?;
-            self.replay.send(ReplayInput::WriteCommitted(result.index));
-            let what = if result.effect {
-                format!("Deleted {quoted}")
-            } else {
-                format!("Nothing to delete: {quoted} did not exist")
-            };
-            Ok(written(self.client, &what, result))
-        })
-        .await
+        let start_ms = ticking_ms();
+        let delete = cluster.data.delete(&key, options);
+        let result = self
+            .requests
+            .track(label, options.node, Outcome::Saved, delete)
+            .await;
+        // A delete that has timed out may still take effect.
+        let may_have_deleted = match &result {
+            Ok(result) => result.effect,
+            Err(error) => !error.says_nothing_happened(),
+        };
+        if let Some(value) = value.filter(|_| may_have_deleted) {
+            self.deletes.write().offer_undo(Deleted { id, key, value });
+        }
+        let result = result?;
+        self.replay.send(ReplayInput::WriteCommitted(result.index));
+        let if_unchanged = "The key did not exist.";
+        Ok(committed(self.client, result, start_ms, if_unchanged))
     }
 }
 

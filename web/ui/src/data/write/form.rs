@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 
+use super::last_request::{Begun, LastRequest, Request};
 use super::requests::{Requests, pair, with_verb};
-use super::result::{put_result, quoted, timed, written};
+use super::result::{committed, quoted, with_duration};
 use crate::cluster::controls::read_target::word;
 use crate::cluster::map::client::Outcome;
 use crate::state::choice::Choice;
@@ -14,6 +15,7 @@ use browser::clock;
 use model::{CallOptions, Code, Consistency};
 use view_model::keys::deletes::Deletes;
 use view_model::navigation::replays::ReplayInput;
+use view_model::write_result::RequestKind;
 
 #[derive(Clone, Copy)]
 pub struct Form {
@@ -24,12 +26,11 @@ pub struct Form {
     pub value: RwSignal<String>,
     pub choice: Choice,
     pub action: ActionStatus,
+    pub last: LastRequest,
     /// The key of the last put.
     pub typed: StoredValue<String>,
     /// With the paper's rules, a put that has failed or waits, to send it again.
     pub unanswered: RwSignal<Option<(String, String)>>,
-    /// The entry of the last put that has succeeded.
-    pub stored: RwSignal<Option<u64>>,
     pub deletes: RwSignal<Deletes>,
     /// A sentence about the row that was last pressed in the list of keys. The next request clears it.
     pub remark: RwSignal<Option<String>>,
@@ -37,47 +38,48 @@ pub struct Form {
 
 impl Form {
     /// Clears what the page says about earlier requests. Call this before any request that changes a key.
-    pub(super) fn begin_request(self) {
+    pub(super) fn begin_request(self, request: Request) -> Begun {
         self.replay.send(ReplayInput::WriteBegan);
         self.unanswered.set(None);
         self.remark.set(None);
+        self.last.begin(request)
     }
 
-    fn begin_write(self, key: &str) {
-        self.begin_request();
-        self.deletes.write().on_write(key);
+    fn begin_write(self, request: Request) -> Begun {
+        self.deletes.write().on_write(&request.key);
+        self.begin_request(request)
     }
 
     pub fn put(self, write: (String, String), node: Option<u64>) {
-        self.begin_write(&write.0);
+        let begun = self.begin_write(Request::put(&write.0, &write.1));
         self.typed.set_value(write.0.clone());
         self.unanswered.set(Some(write.clone()));
         self.action.run(async move {
             let start_ms = clock::ticking_ms();
-            let options = CallOptions {
+            let options = begun.follow(CallOptions {
                 node,
                 ..self.choice.options()
-            };
+            });
             let put = self
                 .client
                 .cluster()
                 .data
                 .put(&write.0, write.1.clone().into(), options);
-            let w = self
+            let result = self
                 .requests
                 .track(pair(&write.0, &write.1), node, Outcome::Saved, put)
                 .await;
             // Sending a bad key again wouldn't help.
-            if w.as_ref()
+            if result
+                .as_ref()
                 .err()
                 .is_none_or(|error| error.code == Code::BadArgument)
             {
                 self.unanswered.write().take_if(|last| *last == write);
             }
-            let w = w?;
-            self.replay.send(ReplayInput::WriteCommitted(w.index));
-            self.stored.set(Some(w.index));
-            Ok(put_result(self.client, w, start_ms))
+            let written = result?;
+            self.replay.send(ReplayInput::WriteCommitted(written.index));
+            Ok(committed(self.client, written, start_ms, ""))
         });
     }
 
@@ -87,7 +89,10 @@ impl Form {
         self.remark.set(None);
         let (cluster, key) = (self.client.cluster(), self.key.get_untracked());
         let options = self.choice.options();
-        let read = timed(self.client, async move {
+        self.last
+            .begin(Request::new(RequestKind::Read, "read", &key));
+        self.action.run(async move {
+            let start_ms = clock::ticking_ms();
             let found = self
                 .requests
                 .track(
@@ -97,53 +102,51 @@ impl Form {
                     cluster.data.get(&key, options),
                 )
                 .await?;
-            let how = word(options.consistency);
-            let sentence = match found {
-                Some(value) => format!("“{key}” is {}, {how}", quoted(&value)),
-                None => format!("“{key}” does not exist, {how}"),
+            let value = match found {
+                Some(value) => format!("“{key}” is {}.", quoted(&value)),
+                None => format!("“{key}” does not exist."),
             };
-            Ok(sentence.into())
-        });
-        self.action.run(async move {
-            let mut said = read.await?;
+            let how = format!("This was a {} read", word(options.consistency));
+            let mut sentence = format!("{value} {}", with_duration(self.client, how, start_ms));
             if options.consistency == Consistency::Stale {
-                said.sentence += " Stale reads aren't checked.";
+                sentence += " The value may be outdated.";
             }
-            Ok(said)
+            Ok(sentence)
         });
     }
 
     /// Without `expected`, the key must not exist.
     pub fn swap(self, expected: Option<String>) {
-        self.begin_write(&self.key.get_untracked());
         let (cluster, key, value) = (
             self.client.cluster(),
             self.key.get_untracked(),
             self.value.get_untracked(),
         );
-        self.action.run(timed(self.client, async move {
+        let begun = self.begin_write(Request::new(RequestKind::Swap, "swap", &key));
+        self.action.run(async move {
+            let start_ms = clock::ticking_ms();
+            let options = begun.follow(self.choice.options());
             let cas = cluster.data.cas(
                 &key,
                 expected.clone().map(Into::into),
                 value.into(),
-                self.choice.options(),
+                options,
             );
-            let w = self
+            let written = self
                 .requests
                 .track(
                     with_verb("swap", &key),
-                    self.choice.options().node,
+                    options.node,
                     Outcome::Answered,
                     cas,
                 )
                 .await?;
-            self.replay.send(ReplayInput::WriteCommitted(w.index));
-            let what = match (w.effect, expected) {
-                (true, _) => "Swapped",
-                (false, None) => "Not swapped: the key existed",
-                (false, Some(_)) => "Not swapped: the key lacked the expected value",
+            self.replay.send(ReplayInput::WriteCommitted(written.index));
+            let if_unchanged = match expected {
+                None => "The key already existed.",
+                Some(_) => "The key did not have the expected value.",
             };
-            Ok(written(self.client, what, w))
-        }));
+            Ok(committed(self.client, written, start_ms, if_unchanged))
+        });
     }
 }

@@ -5,14 +5,13 @@ use leptos::prelude::*;
 use super::EXAMPLE_VALUES;
 use super::example::Example;
 use super::fields::{KeyField, ValueField};
-use super::result::quoted;
+use super::last_request::{LastRequest, Request};
+use super::result::committed;
 use crate::cluster::controls::Controls;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
-use crate::widgets::action::{ActionStatus, Said};
 use browser::clock::ticking_ms;
 use model::{CallOptions, NodeStatus, State};
-use view_model::text::figures::duration;
 
 #[component]
 pub fn WriteHere(
@@ -20,8 +19,9 @@ pub fn WriteHere(
     shown: Shown,
     controls: Controls,
     node: Memo<NodeStatus>,
-    action: ActionStatus,
+    last: LastRequest,
 ) -> impl IntoView {
+    let action = last.action;
     let (a_key, a_value) = (Example::new(&["greeting"]), Example::new(EXAMPLE_VALUES));
     // Each window begins with another value, so that its write shows.
     a_value.at.set_value(Some(
@@ -34,33 +34,21 @@ pub fn WriteHere(
             client.cluster(),
             (key.get_untracked(), value.get_untracked()),
         );
+        let begun = last.begin(Request::put(&pair.0, &pair.1));
         action.run(async move {
-            let (start_ms, options) = (
-                ticking_ms(),
-                CallOptions {
-                    node: Some(id),
-                    ..CallOptions::default()
-                },
-            );
-            let written = cluster
-                .data
-                .put(&pair.0, pair.1.clone().into(), options)
-                .await?;
+            let start_ms = ticking_ms();
+            let options = begun.follow(CallOptions {
+                node: Some(id),
+                ..CallOptions::default()
+            });
+            let written = cluster.data.put(&pair.0, pair.1.into(), options).await?;
             // The view may be gone by now.
             if !value.is_disposed()
                 && let Some(next) = a_value.advance()
             {
                 value.set(next.to_owned());
             }
-            let sentence = format!(
-                "A majority saved {} in {}.",
-                quoted(pair.1.as_bytes()),
-                duration(ticking_ms() - start_ms)
-            );
-            Ok(Said {
-                entry: Some(written.index),
-                ..sentence.into()
-            })
+            Ok(committed(client, written, start_ms, ""))
         });
     };
     controls.on_put_at(|| true, put);

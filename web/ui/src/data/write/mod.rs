@@ -8,6 +8,7 @@ mod fields;
 mod form;
 pub mod here;
 pub mod judge;
+pub mod last_request;
 pub mod requests;
 mod result;
 
@@ -19,6 +20,7 @@ use self::answer::Answer;
 use self::example::Example;
 use self::fields::{CompareAndSwap, KeyField, ValueField, focus_at_end, focused_textarea};
 use self::form::Form;
+use self::last_request::LastRequest;
 use self::requests::Requests;
 use crate::cluster::controls::Controls;
 use crate::cluster::controls::read_target::ReplicaChooser;
@@ -63,12 +65,13 @@ pub fn Write(
         value,
         choice,
         action,
+        last: LastRequest::new(client, shown, action),
         typed,
         unanswered: RwSignal::new(None),
-        stored: RwSignal::new(None),
         deletes: RwSignal::default(),
         remark: RwSignal::new(None),
     };
+    form.end_undo_when_discarded();
     let next_example = move || {
         if let Some(next) = a_value.advance() {
             value.set(next.to_owned());

@@ -3,34 +3,37 @@
 use crate::state::live::Client;
 use crate::widgets::action::Said;
 use browser::clock;
-use model::{ApiError, Written};
+use model::Written;
 use view_model::text::figures;
 
 /// Maximum length of a value in a result, in characters.
 const VALUE_SHOWN: usize = 200;
 
-/// The page can't see the disks of etcd, and a simulation with a planted bug may answer before a majority has the entry.
-pub fn put_result(client: Client, w: Written, start_ms: f64) -> Said {
-    let said = written(client, "Saved", w);
-    if !client.capabilities().logs || client.capabilities().time {
-        return with_duration(client, said, start_ms);
+/// The result of a write that was answered. `if_unchanged` is the sentence that says why it may have changed nothing.
+pub fn committed(client: Client, written: Written, start_ms: f64, if_unchanged: &str) -> Said {
+    let capabilities = client.capabilities();
+    let Written {
+        index,
+        term,
+        effect,
+    } = written;
+    // The page can't see the disks of etcd, and a simulation with a planted bug may answer before a majority has the entry.
+    let place = if !capabilities.logs {
+        let position = capabilities.words.position;
+        format!("The cluster answered at {position} {index} of term {term}")
+    } else if capabilities.time {
+        format!("The leader applied it as entry {index} of term {term}")
+    } else {
+        format!("A majority stored it as entry {index}")
+    };
+    let mut sentence = with_duration(client, place, start_ms);
+    if !effect {
+        sentence = format!("{if_unchanged} {sentence}");
     }
-    let duration = figures::duration(clock::ticking_ms() - start_ms);
     Said {
-        sentence: format!("Saved by a majority in {duration}."),
-        ..said
-    }
-}
-
-/// "Saved at index 812 in term 5". Some clusters number their writes in another way.
-pub fn written(client: Client, what: &str, w: Written) -> Said {
-    let position = client.capabilities().words.position;
-    Said {
-        sentence: format!("{what} at {position} {} in term {}", w.index, w.term),
-        link: None,
-        next: None,
-        entry: Some(w.index),
-        is_unchanged: !w.effect,
+        entry: Some(index),
+        is_unchanged: !effect,
+        ..sentence.into()
     }
 }
 
@@ -47,20 +50,12 @@ pub fn quoted(value: &[u8]) -> String {
     }
 }
 
-pub async fn timed(
-    client: Client,
-    call: impl Future<Output = Result<Said, ApiError>>,
-) -> Result<Said, ApiError> {
-    let start_ms = clock::ticking_ms();
-    Ok(with_duration(client, call.await?, start_ms))
-}
-
-/// Adds the duration and the full stop.
-fn with_duration(client: Client, mut said: Said, start_ms: f64) -> Said {
+/// Ends a sentence with the time since `start_ms`.
+pub fn with_duration(client: Client, sentence: String, start_ms: f64) -> String {
     // The page learns the virtual time only once per frame, which is too coarse.
-    if !client.capabilities().time {
-        said.sentence += &format!(", {}", figures::duration(clock::ticking_ms() - start_ms));
+    if client.capabilities().time {
+        return sentence + ".";
     }
-    said.sentence.push('.');
-    said
+    let duration = figures::duration(clock::ticking_ms() - start_ms);
+    format!("{sentence}, in {duration}.")
 }

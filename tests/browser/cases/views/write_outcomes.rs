@@ -1,0 +1,77 @@
+//! What the page says about a write that got no answer. The oracle in `view-model` checks these claims in simulated runs.
+
+use tabraft_browser_tests::prelude::*;
+
+/// A cut-off leader has the write in its log. Once it is reconnected, the page says that the write was discarded.
+pub async fn a_replaced_write_is_discarded(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&check_quorum=off").await?;
+    let old = tab.healthy(3).await?;
+    // An earlier write with the same text must not be mistaken for the later one.
+    tab.put("city", "Oslo").await?;
+    tab.put("city", "Rome").await?;
+    let index = tab.agreement(3).await?.applied + 1;
+    tab.isolate(old, 3).await?;
+    tab.fill("key", "city").await?;
+    tab.fill("value", "Oslo").await?;
+    tab.press(&format!("more-{old}")).await?;
+    tab.press("put-here").await?;
+    tab.fails("result", "TIMEOUT").await?;
+    let held = format!("Only node {old} has it, as entry {index}.");
+    tab.says_all("result", &["city = Oslo timed out", &held])
+        .await?;
+    tab.picture("write-timed-out").await?;
+
+    tab.call("heal", json!([])).await?;
+    let replaced = format!("Node {old} had it as entry {index}");
+    tab.says_all("result", &["city = Oslo was discarded", &replaced])
+        .await?;
+    tab.picture("write-discarded").await?;
+    tab.says(&format!("log-{old}"), "give up on city").await?;
+    tab.ensure_value("city", "Rome").await
+}
+
+/// Without a majority, a delete waits in the leader's log. It is committed when a follower returns.
+pub async fn a_late_delete_is_committed(case: &Case) -> Result<()> {
+    let tab = case
+        .open_healthy(3, "&check_quorum=off&revive=manual")
+        .await?;
+    let leader = tab.healthy(3).await?;
+    tab.put("city", "Oslo").await?;
+    let index = tab.agreement(3).await?.applied + 1;
+    let followers = Vec::from_iter((1..=3).filter(|id| *id != leader));
+    tab.call_each("crash", followers.clone()).await?;
+    tab.fill("key", "city").await?;
+    tab.press("delete").await?;
+    let open = ["delete city timed out", "can still be committed"];
+    tab.says_all("result", &open).await?;
+
+    tab.call("start", json!([followers[0]])).await?;
+    let entry = format!("as entry {index}.");
+    tab.says_all("result", &["delete city was committed after all", &entry])
+        .await?;
+    tab.ensure_absent("city").await
+}
+
+/// A node's view follows its write too, although the visitor presses other buttons meanwhile.
+pub async fn a_nodes_view_follows_its_write(case: &Case) -> Result<()> {
+    let page = case.open_healthy(3, "&check_quorum=off").await?;
+    let old = page.healthy(3).await?;
+    let view = case.open("main", &format!("&host={old}&view=node")).await?;
+    view.sees("the node in its own tab", |status: &Status| {
+        Ok(status.node(old)?.here)
+    })
+    .await?;
+    if view.healthy(3).await? != old {
+        view.call("transferLeader", json!([old])).await?;
+    }
+    view.press("put").await?;
+    view.shows_write().await?;
+    view.isolate(old, 3).await?;
+    view.press("put").await?;
+    let held = format!("Only node {old} has it");
+    view.says_all("result", &["greeting = ", "timed out", &held])
+        .await?;
+    view.picture("window-timed-out").await?;
+    view.call("heal", json!([])).await?;
+    view.says("result", "was discarded").await.map(drop)
+}

@@ -1,0 +1,184 @@
+//! The request that a result box is about. If a write gets no answer, this follows it until the visitor's next request.
+
+use leptos::prelude::*;
+
+use crate::state::live::Client;
+use crate::state::shown::Shown;
+use crate::widgets::action::{ActionMessage, ActionStatus, Title};
+use model::CallOptions;
+use model::outcome::{Missing, WriteOutcome};
+use model::recording::command::{BRIEF_MAX, brief_key, shortened};
+use view_model::text::invisible::plain;
+use view_model::write_result::{Heading, RequestKind, Tone, heading};
+
+#[derive(Clone)]
+pub struct Request {
+    pub kind: RequestKind,
+    pub key: String,
+    /// The request in the words of the logs, such as "city = Oslo".
+    label: String,
+}
+
+impl Request {
+    pub fn put(key: &str, value: &str) -> Self {
+        let label = format!(
+            "{} = {}",
+            plain(&brief_key(key)),
+            plain(&shortened(value, BRIEF_MAX))
+        );
+        Self {
+            kind: RequestKind::Put,
+            key: key.to_owned(),
+            label,
+        }
+    }
+
+    pub fn new(kind: RequestKind, verb: &str, key: &str) -> Self {
+        Self {
+            kind,
+            key: key.to_owned(),
+            label: format!("{verb} {}", plain(&brief_key(key))),
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub struct LastRequest {
+    client: Client,
+    shown: Shown,
+    pub action: ActionStatus,
+    pub request: RwSignal<Option<Request>>,
+    /// `None` until the nodes have been asked about the write.
+    pub outcome: RwSignal<Option<WriteOutcome>>,
+    /// When the outcome last changed, on the cluster's clock.
+    pub changed_ms: StoredValue<f64>,
+    /// Counts the requests, so that a slow one can't take the place of a later one.
+    number: StoredValue<u64>,
+    ticket: StoredValue<Option<u64>>,
+}
+
+/// A request that has begun, and that may become a write.
+#[derive(Clone, Copy)]
+pub struct Begun {
+    last: LastRequest,
+    number: u64,
+}
+
+impl LastRequest {
+    pub fn new(client: Client, shown: Shown, action: ActionStatus) -> Self {
+        let last = Self {
+            client,
+            shown,
+            action,
+            request: RwSignal::new(None),
+            outcome: RwSignal::new(None),
+            changed_ms: StoredValue::new(0.0),
+            number: StoredValue::new(0),
+            ticket: StoredValue::new(None),
+        };
+        // After a simulation has gone to another moment, the write may never have been made.
+        Effect::new(move |_| {
+            shown.track_jumps();
+            if last.outcome.read_untracked().is_some() && !untrack(|| action.is_waiting()) {
+                action.clear();
+            }
+            last.stop_following();
+        });
+        // The nodes needn't be asked about a write that has an answer, or whose result is no longer shown.
+        Effect::new(move |_| {
+            if !action.may_take_effect() {
+                last.stop_following();
+            }
+        });
+        on_cleanup(move || last.stop_asking());
+        last
+    }
+
+    /// Call this right before the action that makes the request.
+    pub fn begin(self, request: Request) -> Begun {
+        self.stop_following();
+        self.request.set(Some(request));
+        self.number.update_value(|number| *number += 1);
+        Begun {
+            last: self,
+            number: self.number.get_value(),
+        }
+    }
+
+    fn stop_following(self) {
+        self.stop_asking();
+        self.set_outcome(None);
+    }
+
+    fn stop_asking(self) {
+        let ticket = self.ticket.try_update_value(Option::take).flatten();
+        if let (Some(ticket), Ok(control)) = (ticket, self.client.cluster().control()) {
+            control.outcomes.stop(ticket);
+        }
+    }
+
+    fn set_outcome(self, outcome: Option<WriteOutcome>) {
+        if self.outcome.try_with_untracked(|known| *known != outcome) == Some(true) {
+            self.changed_ms.set_value(browser::clock::cluster_ms());
+            self.outcome.set(outcome);
+        }
+    }
+
+    fn title(self) -> Option<Title> {
+        let request = self.request.get()?;
+        let outcome = self.outcome.read();
+        let has_archive = self.shown.has_archive.get();
+        let Heading {
+            tone,
+            verdict,
+            details,
+        } = self
+            .action
+            .with_call(|call| heading(request.kind, call, outcome.as_ref(), has_archive))??;
+        let (class, mark) = match tone {
+            Tone::Good => ("good", "✓"),
+            Tone::Neutral => ("neutral", ""),
+            Tone::Doubtful => ("warn", "?"),
+            Tone::Bad => ("bad", "✕"),
+        };
+        let claims = match &*outcome {
+            Some(outcome) if details.is_some() => format!(" outcome={outcome:?}"),
+            _ => String::new(),
+        };
+        Some(Title {
+            class,
+            mark,
+            subject: request.label,
+            verdict,
+            details,
+            claims,
+        })
+    }
+}
+
+impl Begun {
+    /// Returns the options with which to send the write, so that its outcome can be followed.
+    pub fn follow(self, options: CallOptions) -> CallOptions {
+        let last = self.last;
+        if last.number.try_get_value() != Some(self.number) {
+            return options;
+        }
+        last.action.keep_open_failure();
+        let Ok(control) = last.client.cluster().control() else {
+            last.set_outcome(Some(WriteOutcome::Unknown(Missing::Logs)));
+            return options;
+        };
+        let key = last.request.get_untracked().map(|request| request.key);
+        let on_outcome = move |outcome| last.set_outcome(Some(outcome));
+        let ticket = Some(control.outcomes.follow(key.unwrap_or_default(), on_outcome));
+        last.ticket.set_value(ticket);
+        CallOptions { ticket, ..options }
+    }
+}
+
+/// The result of the last request, below a heading that names the request.
+#[component]
+pub fn RequestResult(last: LastRequest) -> impl IntoView {
+    let title = Memo::new(move |_| last.title());
+    view! { <ActionMessage action=last.action hook="result" title /> }
+}

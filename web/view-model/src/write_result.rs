@@ -1,0 +1,243 @@
+//! The heading of a request's result, and the sentences that say what became of a write that got no answer.
+
+use std::collections::BTreeMap;
+
+use crate::text::node_names::{nodes, with_verb};
+use model::outcome::{Discarded, LogCopy, Missing, Whereabouts, WriteOutcome};
+use model::{ApiError, Code};
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum RequestKind {
+    Put,
+    Delete,
+    Swap,
+    Read,
+}
+
+/// How the call of a request has ended so far.
+#[derive(Clone, Copy)]
+pub enum Call<'a> {
+    Waiting,
+    Answered { is_unchanged: bool },
+    Failed(&'a ApiError),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Tone {
+    Good,
+    Neutral,
+    Doubtful,
+    Bad,
+}
+
+/// The first line of a result. The view shows the request, such as `city = Oslo`, in front of `verdict`.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Heading {
+    pub tone: Tone,
+    pub verdict: &'static str,
+    /// The text below the heading, if it replaces the call's own message.
+    pub details: Option<String>,
+}
+
+/// `outcome` is `None` if the write hasn't been followed, for example because it was never sent.
+pub fn heading(
+    kind: RequestKind,
+    call: Call,
+    outcome: Option<&WriteOutcome>,
+    has_archive: bool,
+) -> Option<Heading> {
+    let plain = |tone, verdict| {
+        Some(Heading {
+            tone,
+            verdict,
+            details: None,
+        })
+    };
+    let (error, outcome) = match (call, outcome) {
+        // The answer to a read is a sentence that names the key.
+        (Call::Answered { .. }, _) if kind == RequestKind::Read => return None,
+        (Call::Answered { is_unchanged: true }, _) => {
+            return plain(Tone::Neutral, "changed nothing");
+        }
+        (Call::Answered { .. }, _) => return plain(Tone::Good, "is committed"),
+        // A simulation's time may stand still, so this doesn't wait for the timeout.
+        (Call::Waiting, Some(outcome @ WriteOutcome::Discarded(_))) => (None, outcome),
+        (Call::Waiting, _) => return plain(Tone::Neutral, "has no answer yet"),
+        (Call::Failed(error), _) if matches!(error.code, Code::BadArgument | Code::SavedRun) => {
+            return None;
+        }
+        (Call::Failed(error), Some(outcome)) if !error.says_nothing_happened() => {
+            (Some(error), outcome)
+        }
+        (Call::Failed(error), _) if !error.says_nothing_happened() && kind != RequestKind::Read => {
+            return plain(Tone::Doubtful, "has no result");
+        }
+        (Call::Failed(_), _) => return plain(Tone::Bad, "failed"),
+    };
+    let is_timeout = error.is_none_or(|error| error.code == Code::Timeout);
+    let (tone, verdict) = match outcome {
+        WriteOutcome::Committed { .. } => (Tone::Good, "was committed after all"),
+        WriteOutcome::Discarded(_) => (Tone::Bad, "was discarded"),
+        WriteOutcome::Open(_) if is_timeout => (Tone::Doubtful, "timed out"),
+        WriteOutcome::Open(_) => (Tone::Doubtful, "is still open"),
+        WriteOutcome::Unknown(_) => (Tone::Doubtful, "has an unknown outcome"),
+    };
+    // The first sentence of any other error is its cause, such as "Node 2 did not lead". The rest guesses at the outcome.
+    let cause = error
+        .filter(|_| !is_timeout || *outcome == WriteOutcome::Unknown(Missing::Logs))
+        .and_then(|error| error.message.split_inclusive(". ").next())
+        .map(str::trim_end);
+    let mut sentences = Vec::from_iter(cause.map(str::to_owned));
+    sentences.push(describe(outcome, kind));
+    if has_archive && tone == Tone::Good {
+        sentences.push("The archive may not have it yet.".to_owned());
+    }
+    Some(Heading {
+        tone,
+        verdict,
+        details: Some(sentences.join(" ")),
+    })
+}
+
+fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
+    match outcome {
+        WriteOutcome::Committed { index, effect } => {
+            let remark = match (kind, effect) {
+                (RequestKind::Delete, Some(false)) => " The key did not exist.",
+                (RequestKind::Swap, Some(false)) => " The comparison failed, so nothing changed.",
+                (RequestKind::Swap, None) => " Read the key to see whether the comparison matched.",
+                _ => "",
+            };
+            format!(
+                "The client had stopped waiting, but a majority stored it as entry {index}.{remark}"
+            )
+        }
+        WriteOutcome::Discarded(reason) => {
+            let reason = match *reason {
+                Discarded::Replaced(copy) => replaced(copy),
+                Discarded::Ignored { index } => format!(
+                    "The nodes ignored entry {index}, because the client had given up on it."
+                ),
+                Discarded::GivenUp => {
+                    "No leader committed it before the client gave up on it.".to_owned()
+                }
+            };
+            format!("{reason} It will never take effect.")
+        }
+        WriteOutcome::Open(Whereabouts::Held {
+            copies,
+            is_only,
+            is_overruled,
+        }) => {
+            let prospect = if *is_overruled {
+                "A newer leader has committed other entries, which will replace it."
+            } else {
+                "It can still be committed or discarded."
+            };
+            format!("{} {prospect}", holders(copies, *is_only))
+        }
+        WriteOutcome::Open(Whereabouts::Replaced(copy)) => format!(
+            "{} Another copy of the request could still arrive.",
+            replaced(*copy)
+        ),
+        WriteOutcome::Open(Whereabouts::NotFound { silent }) if silent.is_empty() => {
+            "No node has it in its log. A copy that is still on its way could be committed."
+                .to_owned()
+        }
+        WriteOutcome::Open(Whereabouts::NotFound { silent }) => format!(
+            "{} and may have it. No other node has it in its log.",
+            with_verb(silent, "doesn't answer", "don't answer")
+        ),
+        WriteOutcome::Unknown(missing) => {
+            let reason = match missing {
+                Missing::Forgotten => {
+                    "The nodes no longer have the entries or the session that would tell."
+                }
+                Missing::Nodes => "All nodes have been replaced since.",
+                Missing::Logs => {
+                    "This page can't read etcd's log, so the write may still take effect."
+                }
+            };
+            format!("{reason} Read the key to see its current value.")
+        }
+    }
+}
+
+fn replaced(LogCopy { node, index }: LogCopy) -> String {
+    format!(
+        "Node {node} had it as entry {index}, but a newer leader committed other entries instead."
+    )
+}
+
+/// "Only node 1 has it, as entry 24", or "Node 1 has it as entry 24, and nodes 2 and 3 as entry 26".
+fn holders(copies: &[LogCopy], is_only: bool) -> String {
+    let mut by_index = BTreeMap::<u64, Vec<u64>>::new();
+    for copy in copies {
+        by_index.entry(copy.index).or_default().push(copy.node);
+    }
+    let Some((index, ids)) = by_index.pop_first() else {
+        return String::new();
+    };
+    if is_only && copies.len() == 1 {
+        return format!("Only {} has it, as entry {index}.", nodes(&ids));
+    }
+    let others = by_index
+        .iter()
+        .map(|(index, ids)| format!(", and {} as entry {index}", nodes(ids)));
+    format!(
+        "{} it as entry {index}{}.",
+        with_verb(&ids, "has", "have"),
+        String::from_iter(others)
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const COPY: LogCopy = LogCopy { node: 1, index: 24 };
+
+    fn after(code: Code, message: &str, outcome: &WriteOutcome) -> (&'static str, String) {
+        let error = ApiError::new(code, message);
+        let heading = heading(RequestKind::Put, Call::Failed(&error), Some(outcome), false);
+        let heading = heading.expect("a failed write has a heading");
+        (heading.verdict, heading.details.unwrap_or_default())
+    }
+
+    #[test]
+    fn a_retried_write_is_named_in_each_log() {
+        let copies = [(1, 24), (2, 26), (3, 26)].map(|(node, index)| LogCopy { node, index });
+        assert_eq!(
+            holders(&copies, true),
+            "Node 1 has it as entry 24, and nodes 2 and 3 as entry 26."
+        );
+        assert_eq!(holders(&[COPY], true), "Only node 1 has it, as entry 24.");
+        assert_eq!(holders(&[COPY], false), "Node 1 has it as entry 24.");
+    }
+
+    #[test]
+    fn the_outcome_replaces_what_the_error_had_guessed() {
+        let discarded = WriteOutcome::Discarded(Discarded::GivenUp);
+        let timeout = "No answer in 5 s. The write may still take effect.";
+        let never =
+            "No leader committed it before the client gave up on it. It will never take effect.";
+        assert_eq!(
+            after(Code::Timeout, timeout, &discarded),
+            ("was discarded", never.to_owned())
+        );
+        let returned = "Node 2 did not lead. The write can only take effect if a log has it.";
+        assert_eq!(
+            after(Code::Redirected, returned, &discarded),
+            ("was discarded", format!("Node 2 did not lead. {never}"))
+        );
+    }
+
+    #[test]
+    fn a_write_that_was_never_sent_is_not_called_open() {
+        let unsent = WriteOutcome::Open(Whereabouts::NotFound { silent: vec![] });
+        assert_eq!(
+            after(Code::NoLeader, "No leader was found.", &unsent),
+            ("failed", String::new())
+        );
+    }
+}
