@@ -149,7 +149,7 @@ async fn hang_and_repair(tab: &Tab) -> Result<()> {
     }
     tab.refuses("put", json!(["k", "2", { "timeoutMs": 500 }]), "TIMEOUT")
         .await?;
-    tab.claims("help", "RepairDisks(3)").await?;
+    tab.claims("help", "RepairDisks(None)").await?;
     tab.press("help").await?;
     tab.put("k", "3").await?;
     tab.shows_badge("healthy").await?;

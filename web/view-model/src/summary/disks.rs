@@ -22,7 +22,7 @@ impl Summary {
         let repair = match (all.len(), damaged.first()) {
             (0, None) => return,
             (0, Some(id)) => Help::CrashAndStart(*id),
-            (count, _) => Help::RepairDisks(count),
+            (count, _) => Help::RepairDisks((count == 1).then(|| all[0])),
         };
         self.claims.retain(|claim| match claim {
             Claim::StuckDisks { ids } => ids.iter().any(|id| !all.contains(id)),

@@ -79,8 +79,8 @@ pub enum Help {
     /// Makes new nodes from the archive.
     Restore,
     RepairArchive,
-    /// Removes the injected faults of so many disks.
-    RepairDisks(usize),
+    /// Removes the injected faults of all disks. It has the node's id if only one disk has a fault.
+    RepairDisks(Option<u64>),
     /// Reloads this tab, because its workers come from another build.
     Reload,
 }
@@ -100,8 +100,8 @@ impl Help {
             Self::Restore => "Restore from the archive".to_owned(),
             Self::RepairArchive => "Repair the archive".to_owned(),
             Self::Reload => "Reload the page".to_owned(),
-            Self::RepairDisks(1) => "Repair the disk".to_owned(),
-            Self::RepairDisks(_) => "Repair the disks".to_owned(),
+            Self::RepairDisks(Some(id)) => format!("Repair node {id}'s disk"),
+            Self::RepairDisks(None) => "Repair the disks".to_owned(),
             Self::Continue(Some(_)) => "Continue anyway".to_owned(),
             Self::Continue(None) => "Begin anew".to_owned(),
         }

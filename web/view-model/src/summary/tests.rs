@@ -731,7 +731,7 @@ fn injected_faults_of_disks_are_named_and_repaired() {
         &[],
         Badge::Degraded,
         text,
-        Some(Help::RepairDisks(1)),
+        Some(Help::RepairDisks(Some(1))),
     );
 
     status.nodes[2].disk_fault = DiskFault::delay(DiskFault::HANG_MS);
@@ -742,7 +742,7 @@ fn injected_faults_of_disks_are_named_and_repaired() {
         &[],
         Badge::Degraded,
         text,
-        Some(Help::RepairDisks(2)),
+        Some(Help::RepairDisks(None)),
     );
 
     // A fault ends with its host.
