@@ -7,13 +7,17 @@ const WIDTH: f64 = 272.0;
 /// Its distance from what was pressed, and from the edges of the screen.
 const GAP: f64 = 6.0;
 
-/// A part of the screen next to what was pressed. The side towards the middle of the map comes first,
-/// so that the guide stays in view.
+/// A part of the screen next to what was pressed. It ends where the map ends, so that the side column
+/// stays in view. The side towards the middle of the map comes first.
 pub fn room(pressed: Area, map: Area, (width, height): (f64, f64)) -> Area {
     let screen = Area {
         left: GAP,
         top: GAP,
-        right: width - GAP,
+        right: map
+            .right
+            .max(pressed.right)
+            .max(WIDTH + GAP)
+            .min(width - GAP),
         bottom: height - GAP,
     };
     let mut sides = [
@@ -77,6 +81,7 @@ fn a_menu_is_on_the_screen_and_next_to_its_node() {
                         && room.right < screen.0
                         && room.bottom < screen.1
                 );
+                assert!(room.right <= right, "{room:?} covers the side column");
                 assert!(room.right - room.left >= WIDTH && room.bottom - room.top > 250.0);
             }
         }
