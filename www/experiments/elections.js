@@ -30,9 +30,9 @@ export const firstElection = {
   settings: TIMEOUTS_ONLY,
   steps: [
     {
-      title: "Stop all nodes",
+      title: "Shut down all nodes",
       needs: ANY_STOPPED,
-      ask: "Click each node, then press Stop.",
+      ask: "Click each node, then press “Shut down”.",
       at: (_, status) => buttons("stop", runningOf(status)),
       why: "They keep their data on disk.",
       act: async (lab) => {
@@ -41,7 +41,7 @@ export const firstElection = {
       seen: (lab, status) => {
         // A leader that stops hands over first, so there may have been several.
         lab.before = Math.max(...lab.leaders.keys());
-        return membersOf(status).every(({ state }) => state === "stopped") && "All nodes stopped.";
+        return membersOf(status).every(({ state }) => state === "stopped") && "All nodes were shut down.";
       },
       wait: (_, status) => `${runs(runningOf(status).length, membersOf(status).length)}.`,
     },
@@ -68,9 +68,9 @@ export const firstElection = {
       },
       wait: (_, status) => {
         const running = runningOf(status);
-        if (running.length > 1) return `${running.length} nodes run. Stop all but one.`;
+        if (running.length > 1) return `${running.length} nodes run. Shut down all but one.`;
         const [one] = running;
-        return one && `Node ${one.id} ${one.role === "leader" ? "was elected before. Stop it and start it again" : "waits for its election timeout"}.`;
+        return one && `Node ${one.id} ${one.role === "leader" ? "was elected before. Shut it down and restart it" : "waits for its election timeout"}.`;
       },
     },
     {
@@ -236,7 +236,7 @@ export const staleLeader = {
       title: "Cut off the leader",
       needs: [...OLD_CUT_OFF, leadsUntil("old", (_, { id }, status) => isCutOff(id, status))],
       predict: "Can a leader that is cut off still commit a write?",
-      ask: "Click the leader, then press Cut off. The page then writes a key to it.",
+      ask: "Click the leader, then press “Cut off from the other nodes”. The page then writes a key to it.",
       at: ({ old: { id } }) => `map-node-${id} cut-off-${id}`,
       why: ({ checksQuorum }) =>
         `A commit needs a majority. ${checksQuorum ? "With check quorum, a leader without one steps down." : "The old leader leads on until it hears of a later term."}`,

@@ -437,7 +437,7 @@ const inTheWay = async (experiment, status) => {
   if ((await tabraft.links()).some(isUsed)) return { words: "Some links are faulty.", help: "heal" };
   const learner = members.find(({ role }) => role === "learner");
   if (learner) {
-    return { words: `Node ${learner.id} has no vote. Click it, then press Promote.`, help: "move" };
+    return { words: `Node ${learner.id} has no vote. Click it, then press “Promote it to a voter”.`, help: "move" };
   }
   if ((await tabraft.loadFigures())?.running) return { words: "The load is running.", help: "unload" };
 };

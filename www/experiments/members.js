@@ -83,7 +83,7 @@ export const members = {
       title: "Remove the leader",
       needs: [...CHANGING, onlyLeaderLeaves],
       predict: "Can the cluster go on without its leader?",
-      ask: "Click the leader, press Remove, and confirm.",
+      ask: "Click the leader, open “Remove or replace it”, and remove it from the cluster.",
       at: (_, { leader: id }) => `remove-${id} confirm-remove-${id}`,
       why: "The other nodes are a majority, so they elected one of their own. The removal is an entry in the log, committed like a write.",
       terms: ["log"],
@@ -186,12 +186,12 @@ export const lostQuorum = {
       wait: (lab) => `The cluster still has ${keys(lab.saved.keys)}, like the file.`,
     },
     {
-      title: "Wipe two nodes",
+      title: "Erase two disks",
       needs: working({ down: (_, { state }) => state !== "paused" }),
-      ask: "Click each follower, press Break and Wipe, and confirm.",
+      ask: "Click each follower, open “Break its disk”, press “Erase the disk”, and confirm.",
       at: (lab, status) =>
         toWipe(lab, status)
-          .map(({ id }) => `break-list-${id} wipe-${id} confirm-wipe-${id}`)
+          .map(({ id }) => `wipe-${id} confirm-wipe-${id}`)
           .join(" "),
       why: "The wiped nodes have lost their logs and their votes.",
       terms: ["vote"],

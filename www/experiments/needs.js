@@ -42,7 +42,7 @@ const nodesRun = (down) => (lab, status) => {
   if (!node) return;
   const { id, state } = node;
   if (node === lost) {
-    return { words: `Click node ${id}, then press Replace.`, at: `replace-${id} confirm-replace-${id}`, repair: () => tabraft.replace(id) };
+    return { words: `Click node ${id}, then press “Replace it with a new node”.`, at: `replace-${id} confirm-replace-${id}`, repair: () => tabraft.replace(id) };
   }
   const words = `This step needs node ${id}. Click it, then press`;
   return state === "paused"
@@ -88,7 +88,7 @@ export const fits = ({ nodes, orMore }) => (_, status) => {
   const words = `The experiment needs ${nodes} nodes, not ${all.length}.`;
   if (all.length > nodes && !orMore) return { words: `${words} Remove one.`, repair: () => tabraft.removeNode(all[all.length - 1].id) };
   const id = all.find(({ role }) => role === "learner")?.id;
-  if (id) return { words: `Node ${id} has no vote. Click it, then press Promote.`, at: `promote-${id}`, repair: () => tabraft.promote(id) };
+  if (id) return { words: `Node ${id} has no vote. Click it, then press “Promote it to a voter”.`, at: `promote-${id}`, repair: () => tabraft.promote(id) };
   return all.length < nodes && { words: `${words} Add one.`, at: "add-node", repair: () => tabraft.addNode() };
 };
 

@@ -51,7 +51,7 @@ export const compaction = {
       title: "Take a snapshot",
       needs: [diskUntouched, ...HEALTHY],
       predict: "Does a snapshot need all four writes?",
-      ask: "Press Take snapshot. The node also takes one when its meter is full.",
+      ask: "Press “Take a snapshot”. The node also takes one when its meter is full.",
       at: ({ node }) => `snapshot-${node.id} next-snapshot`,
       why: "A snapshot is a copy of the data, and the data has only the last value of each key.",
       before: showFollower,

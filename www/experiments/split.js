@@ -82,7 +82,7 @@ export const splitVote = {
     {
       title: "Separate all nodes",
       needs: ANY_CUT,
-      ask: "Click a node, then press Cut off. Do the same with a second one.",
+      ask: "Click a node, then press “Cut off from the other nodes”. Do the same with a second one.",
       at: (_, status) => `${buttons("map-node", membersOf(status))} ${buttons("cut-off", membersOf(status))}`,
       why: "With check quorum, a leader without a majority steps down.",
       terms: ["majority", "precandidate"],

@@ -13,8 +13,8 @@ const ACTIONS = [
   [/^Change the value/, (step) => tabraft.put("greeting", `changed in step ${step}`)],
   [/^Click the leader, then press Crash/, () => tabraft.crash(status.leader)],
   [/^Click the leader, then press Pause/, () => tabraft.pause(status.leader)],
-  [/^Click the leader, then press Cut off/, () => tabraft.partition([[status.leader], memberIds().filter((id) => id !== status.leader)])],
-  [/^Click the leader, press Remove/, () => tabraft.removeNode(status.leader)],
+  [/^Click the leader, then press “Cut off/, () => tabraft.partition([[status.leader], memberIds().filter((id) => id !== status.leader)])],
+  [/^Click the leader, open “Remove/, () => tabraft.removeNode(status.leader)],
   [/^Add a node/, () => tabraft.addNode()],
   [/crashed nodes” to (\w+)/, (_, [, revive]) => tabraft.configure({ revive })],
 ];

@@ -197,7 +197,7 @@ pub async fn further_settings_come_into_view(case: &Case) -> Result<()> {
     tab.until("[the('settings-pre-vote'), the('settings-check-quorum')].every((it) => it.offsetWidth && it.getBoundingClientRect().bottom < the('settings-more').closest('.panel').getBoundingClientRect().bottom)").await
 }
 
-/// A snapshot's result compacts the log. A follower that was down then installs the snapshot, and the page says so.
+/// A snapshot's result compacts the log, which can be undone. A follower that was down then installs the snapshot, and the page says so.
 pub async fn a_follower_needs_a_snapshot(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&tick_ms=200").await?;
     let leader = tab.healthy(3).await?;
@@ -208,8 +208,21 @@ pub async fn a_follower_needs_a_snapshot(case: &Case) -> Result<()> {
     tab.press("told-next").await?;
     tab.until("(await tabraft.settings()).catchupEntries === 0")
         .await?;
+    tab.says("map-told", "5,000").await?;
+    tab.press("told-next").await?;
+    tab.until("(await tabraft.settings()).catchupEntries === 5000")
+        .await?;
+    // The menu has the same action, and still offers the way back when the result is gone.
+    tab.press(&format!("map-open-{leader}")).await?;
+    tab.press(&format!("compact-{leader}")).await?;
+    tab.until("(await tabraft.settings()).catchupEntries === 0 && !the('map-menu')")
+        .await?;
     tab.press("help").await?;
     tab.claims("installed", &format!("node={follower}")).await?;
     tab.press("installed-close").await?;
-    tab.until("!the('installed')").await
+    tab.until("!the('installed')").await?;
+    tab.press(&format!("map-open-{leader}")).await?;
+    tab.press(&format!("keep-entries-{leader}")).await?;
+    tab.until("(await tabraft.settings()).catchupEntries === 5000")
+        .await
 }

@@ -318,7 +318,12 @@ pub async fn nothing_is_covered(case: &Case) -> Result<()> {
         tab.on_screen(screen).await?;
         tab.until("document.querySelector('.ring svg').viewBox.baseVal.width === document.querySelector('.stage').clientWidth").await?;
         tab.press("map-open-2").await?;
-        tab.until("the('map-menu') && harness.areSeen('.menu button, [data-testid=map-open-2]')")
+        tab.until(
+            "the('map-menu') && harness.areSeen('.menu .head button, [data-testid=map-open-2]')",
+        )
+        .await?;
+        // The list scrolls, and then shows each of its items.
+        tab.until("[...document.querySelectorAll('.menu-item')].filter((item) => item.checkVisibility()).every((item) => (item.scrollIntoView({ block: 'nearest' }), harness.isSeen(item, 0.1) && harness.isSeen(item, 0.9)))")
             .await?;
         tab.press("field-commitIndex").await?;
         tab.until("the('field-remark').textContent && harness.isSeen(the('field-remark'))")

@@ -13,6 +13,7 @@ pub mod map;
 pub mod monkey;
 pub mod navigation;
 pub mod network_split;
+pub mod node_menu;
 pub mod page_states;
 pub mod replica_differences;
 pub mod same_moment;
@@ -64,6 +65,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, write_outcomes::a_replaced_write_is_discarded).quick(),
     entry!(CHROMIUM, write_outcomes::a_late_delete_is_committed),
     entry!(CHROMIUM, write_outcomes::a_nodes_view_follows_its_write),
+    entry!(CHROMIUM of ALL, node_menu::submenus_replace_the_list).quick(),
+    entry!(CHROMIUM, node_menu::lessons_lead_through_submenus),
     entry!(CHROMIUM, network_split::walls),
     entry!(CHROMIUM of BOTH, timeline::look_back_at_keys),
     entry!(CHROMIUM, page_states::page_states),

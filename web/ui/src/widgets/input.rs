@@ -50,7 +50,7 @@ pub fn guard_double_clicks() -> impl FnMut(MouseEvent) {
     let mut first = None;
     move |event| {
         let button = event_target::<Element>(&event)
-            .closest("button, a")
+            .closest("button, a, label")
             .ok()
             .flatten();
         let pressed = button.map(|button| (button.text_content(), button));

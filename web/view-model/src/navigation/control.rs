@@ -4,6 +4,7 @@
 //! controls by these ids in their `at`, so the ids are released and must not change.
 
 use super::panel::Panel;
+use crate::nodes::menu::submenu::Submenu;
 use crate::nodes::verb::Verb;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -149,13 +150,18 @@ impl Control {
         found.unwrap_or_else(|| Self::Other(test_id.to_owned()))
     }
 
-    /// The control that leads to this one while this one isn't visible. For the controls of a node, that is its card.
+    /// The control that leads to this one while this one isn't visible. For the controls of a node, that is the item that opens
+    /// their submenu, or else the node's card.
     pub fn opener(&self) -> Option<Self> {
         match self {
-            Self::NodeShape(node)
-            | Self::LookInside(node)
-            | Self::MoreActions(node)
-            | Self::OfNode { node, .. } => Some(Self::NodeCard(*node)),
+            Self::NodeShape(node) | Self::LookInside(node) | Self::MoreActions(node) => {
+                Some(Self::NodeCard(*node))
+            }
+            Self::OfNode { name, node } => {
+                let asking_verb = name.strip_prefix("confirm-");
+                let opener = asking_verb.or(Submenu::with_verb(name).map(Submenu::hook));
+                Some(opener.map_or(Self::NodeCard(*node), |name| Self::of_node(name, *node)))
+            }
             Self::OnCard(control) => control.opener(),
             Self::PanelButton(Panel::Files | Panel::Etcd | Panel::Reset) => Some(Self::ClusterMenu),
             Self::PanelButton(_) => Some(Self::HelpMenu),

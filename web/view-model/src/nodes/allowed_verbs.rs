@@ -1,7 +1,7 @@
 //! Which actions can work on a node now.
 
 use super::verb::Verb;
-use model::{Code, NodeStatus, State, Status};
+use model::{Code, NodeStatus, Role, State, Status};
 
 /// What this page may do with a node in this kind of cluster.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -25,12 +25,14 @@ pub struct AllowedVerbs {
     pub voters: usize,
     /// Whether the other voters that have their disks are too few for a majority.
     pub is_disk_needed: bool,
+    /// Whether the node acts as leader, even if another node leads a later term.
+    pub(super) acts_as_leader: bool,
     access: Access,
-    state: State,
+    pub(super) state: State,
     has_snapshot: bool,
     has_disk_fault: bool,
     /// Whether its stored data is unusable, so that it can't start.
-    is_lost: bool,
+    pub(super) is_lost: bool,
     is_wiped: bool,
     /// Whether a leader and a majority run. A change of members needs them.
     can_commit: bool,
@@ -49,6 +51,7 @@ impl AllowedVerbs {
             leader: status.leader,
             voters: newest.map_or(status.nodes.len(), |node| node.voters.len()),
             is_disk_needed: quorum.contains(id) && !quorum.is_majority(&other_disks),
+            acts_as_leader: node.is_hosted() && node.role == Role::Leader,
             access,
             state: node.state,
             has_snapshot: node.snapshot_index > 0,

@@ -4,6 +4,7 @@ pub mod allowed_verbs;
 pub mod icon;
 pub mod log_range;
 pub mod look;
+pub mod menu;
 pub mod progress;
 pub mod verb;
 pub mod vote;

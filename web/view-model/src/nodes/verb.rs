@@ -2,7 +2,7 @@
 
 use model::DiskFault;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Verb {
     Crash,
     Stop,
@@ -29,10 +29,11 @@ pub enum Verb {
 
 /// The words for a verb.
 struct Words {
+    /// The label of its item in the node's menu.
     label: &'static str,
     /// The button's `data-testid`, without the node's id.
     hook: &'static str,
-    /// What the button does.
+    /// The line of explanation below the label. It is empty if the label says it all.
     meaning: &'static str,
     /// Follows "Node 2".
     done: &'static str,
@@ -51,11 +52,14 @@ impl Verb {
         self.words().meaning
     }
 
-    /// The label of the button that confirms it. The question next to it says what exactly is
-    /// damaged.
-    pub fn confirmation(self) -> &'static str {
+    /// The label where there is little room: on a node's card, and on the button that confirms the verb.
+    pub fn short_label(self) -> &'static str {
         match self {
-            Self::DamageWalLast | Self::DamageWalMiddle | Self::DamageSnapshot => "Damage",
+            Self::OpenTab => "Open tab",
+            Self::Remove => "Remove",
+            Self::Replace => "Replace",
+            Self::DamageWalLast | Self::DamageWalMiddle | Self::DamageSnapshot => "Corrupt",
+            Self::Wipe => "Erase",
             _ => self.label(),
         }
     }
@@ -70,123 +74,123 @@ impl Verb {
             Self::Crash => (
                 "Crash",
                 "crash",
-                "Ends it at once. Its disk is kept",
+                "Ends at once. Its memory is lost, its disk is kept.",
                 " was crashed",
             ),
             Self::Stop => (
-                "Stop",
+                "Shut down",
                 "stop",
-                "Ends it after its current disk write",
-                " was stopped",
+                "Ends cleanly, after its current disk write.",
+                " was shut down",
             ),
             Self::Start => (
                 "Restart",
                 "start",
-                "Starts it from its disk",
+                "Starts again with what is on its disk.",
                 " was restarted",
             ),
             Self::Pause => (
                 "Pause",
                 "pause",
-                "Freezes it. It keeps its memory",
+                "Freezes, like a long garbage collection.",
                 " was paused",
             ),
-            Self::Resume => ("Resume", "resume", "Lets the node continue", " was resumed"),
+            Self::Resume => (
+                "Resume",
+                "resume",
+                "Continues from where it was frozen.",
+                " was resumed",
+            ),
             Self::OpenTab => (
-                "Open tab",
+                "Move it to a new tab",
                 "open-tab",
-                "Moves it to a new tab. A leader gives up the lead",
+                "",
                 " has moved to a new tab",
             ),
-            Self::TransferLeader => (
-                "Make leader",
-                "transfer",
-                "The leader tells it to start an election",
-                " became leader",
-            ),
+            Self::TransferLeader => ("Make it the leader", "transfer", "", " became leader"),
             Self::Promote => (
-                "Promote",
+                "Promote it to a voter",
                 "promote",
-                "Gives a vote to a learner that has caught up",
-                " was promoted",
+                "",
+                " was promoted to a voter",
             ),
             Self::Remove => (
-                "Remove",
+                "Remove it from the cluster",
                 "remove",
-                "Removes the node from the cluster",
+                "It leaves for good, and no node takes its place.",
                 " was removed",
             ),
             Self::Replace => (
-                "Replace",
+                "Replace it with a new node",
                 "replace",
-                "Removes the node and adds a new one",
+                "It leaves for good. The new node copies the data.",
                 " was replaced",
             ),
             Self::Snapshot => (
-                "Take snapshot",
+                "Take a snapshot",
                 "snapshot",
-                "Writes the node's data to its disk",
+                "Writes all its keys and values to its disk.",
                 " took a snapshot",
             ),
             Self::Save => (
-                "Save as file",
+                "Download a snapshot",
                 "save",
-                "Downloads its data. Needs no majority",
+                "Saves this node's data as a file. It may be stale.",
                 "'s data was saved",
             ),
             Self::SlowDisk { .. } => (
-                "Slow",
+                "Slow it down",
                 "slow-disk",
-                "Delays every write",
+                "Adds this delay to each disk write.",
                 "'s disk was slowed",
             ),
             Self::HangDisk => (
-                "Hang",
+                "Make it hang",
                 "hang-disk",
-                "Every write takes a minute",
+                "Each disk write takes a minute.",
                 "'s disk was made to hang",
             ),
             Self::FullDisk => (
-                "Fill",
+                "Make it full",
                 "full-disk",
-                "The node fails at its next write",
+                "The node stops with an error at its next write.",
                 "'s disk was filled",
             ),
             Self::FailNextWrite => (
-                "Fail once",
+                "Fail one disk write",
                 "fail-next",
-                "The node repeats that write",
-                "'s disk was told to fail once",
+                "The node retries that write, and continues.",
+                "'s disk was told to fail one write",
             ),
             Self::RepairDisk => (
-                "Repair",
+                "Repair the disk",
                 "repair-disk",
-                "Removes the fault from this node's disk",
+                "Its disk writes work normally again.",
                 "'s disk was repaired",
             ),
             Self::DamageWalLast => (
-                "Last record",
+                "Corrupt the last WAL record",
                 "damage-wal",
-                "Flips a bit at the end of the write-ahead log",
-                "'s last record was damaged",
+                "The next restart fails if it needs that record.",
+                "'s last WAL record was corrupted",
             ),
             Self::DamageWalMiddle => (
-                "Middle record",
+                "Corrupt an earlier WAL record",
                 "damage-wal-middle",
-                "Flips a bit in the middle of the write-ahead log",
-                "'s log was damaged in the middle",
+                "The next restart fails if it needs that record.",
+                "'s WAL was corrupted in the middle",
             ),
             Self::DamageSnapshot => (
-                "Snapshot",
+                "Corrupt the newest snapshot",
                 "damage-snapshot",
-                "Flips a bit of the newest snapshot",
-                "'s newest snapshot was damaged",
+                "The next restart tries the previous snapshot.",
+                "'s newest snapshot was corrupted",
             ),
             Self::Wipe => (
-                "Wipe",
+                "Erase the disk",
                 "wipe",
-                "The disk is lost for good",
-                "'s disk was wiped",
+                "The node stays down, and must be replaced.",
+                "'s disk was erased",
             ),
         };
         Words {

@@ -14,10 +14,12 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
              the data from the others."
         ),
         Verb::Wipe if of.member => format!(
-            "Wipe node {id}? It loses its log, snapshots and vote. It can never \
+            "Erase node {id}'s disk? The node loses its log, snapshots and vote. It can never \
              run again."
         ),
-        Verb::Wipe => format!("Wipe node {id}? It was removed, so the cluster loses nothing."),
+        Verb::Wipe => {
+            format!("Erase node {id}'s disk? The node was removed, so the cluster loses nothing.")
+        }
         Verb::DamageWalLast | Verb::DamageWalMiddle => {
             let which = if verb == Verb::DamageWalLast {
                 "the last record"
@@ -25,12 +27,12 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
                 "a record in the middle"
             };
             format!(
-                "Damage {which} of node {id}'s write-ahead log for good? If the node needs that \
+                "Corrupt {which} of node {id}'s write-ahead log for good? If the node needs that \
                  record to start, it can never run again."
             )
         }
         Verb::DamageSnapshot => format!(
-            "Damage node {id}'s newest snapshot for good? Without an older snapshot and the log \
+            "Corrupt node {id}'s newest snapshot for good? Without an older snapshot and the log \
              after it, the node can never start again."
         ),
         // Each of these can be undone.
@@ -62,7 +64,7 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
 
 /// What remains after a removal.
 fn losing(of: &AllowedVerbs) -> String {
-    let stays = "Its disk stays under Inspect until you wipe it.";
+    let stays = "Its disk stays under Inspect until you erase it.";
     if of.learner {
         return format!("It is a learner and will no longer get the log. {stays}");
     }

@@ -310,7 +310,7 @@ impl Hint {
                 format!("Write a key. Then bring node {id} back, and watch its log.")
             }
 
-            Self::Promote(id) => format!("Click node {id} and press Promote to let it vote."),
+            Self::Promote(id) => format!("Click node {id} and press “Promote it to a voter”."),
         }
     }
 }

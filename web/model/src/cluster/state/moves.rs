@@ -36,7 +36,7 @@ impl ClusterState {
     pub fn explain_late_move(&self, id: u64) -> ApiError {
         self.obstacle_to_move(id).unwrap_or_else(|| {
             let reason = if self.awaited.contains(&id) {
-                "Its old tab has not handed it over. Stop the node, or close that tab."
+                "Its old tab has not handed it over. Shut the node down, or close that tab."
             } else {
                 "Its new worker is still loading, or reading the node's disk. If that lasts, reload its new tab."
             };

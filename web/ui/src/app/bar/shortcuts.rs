@@ -62,7 +62,7 @@ fn next_card(shown: Shown) -> String {
 type Row = (&'static [&'static str], &'static str);
 
 /// All other keys of the page, by where they work.
-const OTHERS: [(&str, &[Row]); 5] = [
+const OTHERS: [(&str, &[Row]); 6] = [
     (
         "Everywhere",
         &[
@@ -74,6 +74,14 @@ const OTHERS: [(&str, &[Row]); 5] = [
             ),
             (&["Esc"], "leave a text field, cancel or close"),
             (&["↑", "↓"], "scroll the focused table of keys or events"),
+        ],
+    ),
+    (
+        "In a node's menu",
+        &[
+            (&["↑", "↓"], "previous or next item"),
+            (&["→"], "open a submenu"),
+            (&["←", "Esc"], "leave a submenu"),
         ],
     ),
     (

@@ -1,14 +1,14 @@
 //! The node's menu, and the button that opens it.
 
-use leptos::html;
 use leptos::prelude::*;
+use leptos::web_sys::{Element, FocusEvent};
+use wasm_bindgen::JsCast;
 
 use crate::cluster::controls::NodeControls;
 use crate::cluster::controls::actions::Actions;
 use crate::cluster::controls::node_menu::NodeActions;
 use crate::state::navigation::Navigation;
 use crate::widgets::action::ActionStatus;
-use crate::widgets::focus::focus;
 use crate::widgets::input::guard_double_clicks;
 use view_model::navigation::control::Control;
 use view_model::navigation::open::Menu;
@@ -17,8 +17,15 @@ use view_model::navigation::open::Menu;
 pub fn NodeMenu(node: NodeControls, below: ActionStatus) -> impl IntoView {
     let navigation = Navigation::get();
     let (id, menu) = (node.id, Menu::NodeView(node.id));
-    let close = NodeRef::<html::Button>::new();
-    Effect::new(move |_| focus(close.get().as_ref()));
+    // The menu fills the window, so it would hide any other control that gets the focus.
+    let close_if_left = move |event: FocusEvent| {
+        let next = event
+            .related_target()
+            .and_then(|next| next.dyn_into::<Element>().ok());
+        if next.is_some_and(|next| matches!(next.closest(".menu"), Ok(None))) {
+            navigation.leave_menu();
+        }
+    };
     view! {
         <button
             class="opens-form"
@@ -33,23 +40,12 @@ pub fn NodeMenu(node: NodeControls, below: ActionStatus) -> impl IntoView {
         </button>
         <Show when=move || navigation.is_open(menu)>
             <div
-                class="card raised menu over-map"
+                class="menu over-map node-menu"
                 role="dialog"
                 aria-label=format!("Node {id}")
                 on:click:capture=guard_double_clicks()
+                on:focusout=close_if_left
             >
-                <div class="head">
-                    <h2>{format!("Node {id}")}</h2>
-                    <button
-                        class="quiet close"
-                        type="button"
-                        aria-label="Close"
-                        node_ref=close
-                        on:click=move |_| navigation.close_menu()
-                    >
-                        "×"
-                    </button>
-                </div>
                 <NodeActions node actions=Actions::new(below) />
             </div>
         </Show>

@@ -27,7 +27,7 @@ impl Button {
     /// Its label and its test id.
     fn words(self) -> (&'static str, &'static str) {
         match self {
-            Self::Verb(verb) => (verb.label(), verb.hook()),
+            Self::Verb(verb) => (verb.short_label(), verb.hook()),
             Self::Reopen => ("Reopen tab", "reopen"),
             Self::ReopenWindow => ("Reopen", "reopen"),
             Self::MoveHere => ("Bring it here", "move-here"),
@@ -185,7 +185,6 @@ fn row<const N: usize>(
                 data-testid=move || words().map(|(_, hook)| Control::of_node(hook, id).on_card().test_id())
                 class:reopen=move || matches!(buttons.get()[place], Some(Button::Reopen | Button::ReopenWindow))
                 class:pause=move || buttons.get()[place] == Some(Button::Verb(Verb::Pause))
-                class:danger=move || buttons.get()[place] == Some(Button::Verb(Verb::Crash))
                 aria-label=move || words().map(|(label, _)| format!("{label}: node {id}"))
                 aria-disabled=move || is_spent().then_some("true")
                 on:click=click

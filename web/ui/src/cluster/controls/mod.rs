@@ -61,6 +61,8 @@ pub struct Controls {
     pub activities: RwSignal<Vec<Activity>>,
     /// Is set to the node that the write in the form should go to now.
     pub put_at: RwSignal<Option<u64>>,
+    /// The write that is in the form, such as "city = Oslo". The form sets it, and a node's menu shows it.
+    pub typed_write: RwSignal<Option<String>>,
 }
 
 /// Acts on one node.
@@ -81,6 +83,7 @@ impl Controls {
             differences: reports.differences,
             activities: reports.activities,
             put_at: RwSignal::new(None),
+            typed_write: RwSignal::new(None),
         }
     }
 
@@ -246,7 +249,7 @@ impl Controls {
                 .get()
                 .filter(|_| !action.is_past() && self.live.endurance.read_untracked().is_none())
             {
-                action.say(format!("Node {id} crashed, and the page restarted it from its disk. To keep a node down, click it and press Stop."));
+                action.say(format!("Node {id} crashed, and the page restarted it from its disk. To keep a node down, click it and press “Shut down”."));
             }
         });
     }
@@ -280,8 +283,6 @@ impl NodeControls {
     }
 
     fn allows(self, verb: Verb) -> bool {
-        // A window keeps its node.
-        let has_window = || self.controls.live.windows.read().open.contains(&self.id);
-        self.allowed.read().contains(verb) && !(verb == Verb::OpenTab && has_window())
+        self.allowed.read().contains(verb)
     }
 }

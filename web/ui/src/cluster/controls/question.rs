@@ -35,7 +35,7 @@ pub fn Question(
                     node_ref=keep
                     on:click=move |_| answer.run(false)
                 >
-                    "Keep"
+                    "Cancel"
                 </button>
             </div>
         </div>

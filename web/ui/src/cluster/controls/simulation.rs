@@ -6,7 +6,6 @@ use tabraft::sim::meddling::Meddling;
 use super::Controls;
 use model::lessons::puzzle::Move;
 use model::protocol::simulated::{DELAY_MS, ToSimulation};
-use model::{Role, State};
 
 impl Controls {
     /// Makes a move in a puzzle.
@@ -61,31 +60,4 @@ pub fn EventActions(
             }
         });
     view! { <div class="acts">{buttons.collect_view()}</div> }
-}
-
-/// Lets a node's election timer expire, if it has one. `then` is called afterwards.
-#[component]
-pub fn ExpireTimer(controls: Controls, id: u64, then: impl Fn() + 'static) -> impl IntoView {
-    let has_timer = move || {
-        controls.live.status.with(|status| {
-            status.nodes.iter().any(|node| {
-                node.id == id && node.role != Role::Leader && node.state == State::Running
-            })
-        })
-    };
-    let expire = move |_| {
-        controls.client.direct(&ToSimulation::ExpireTimer(id));
-        then();
-    };
-    view! {
-        <button
-            type="button"
-            hidden=move || !has_timer()
-            data-testid=format!("expire-{id}")
-            title="Its election timer expires now"
-            on:click=expire
-        >
-            "Time out"
-        </button>
-    }
 }

@@ -5,9 +5,8 @@ use std::sync::Arc;
 use super::Controls;
 use crate::widgets::action::{FollowUp, Said};
 use client::control::snapshots::TIMEOUT_MS;
-use model::settings::Settings;
 use model::{ApiError, Change, NodeStatus};
-use view_model::text::figures::count;
+use view_model::nodes::menu::compaction;
 
 impl Controls {
     pub(super) async fn take_snapshot(self, id: u64) -> Result<Said, ApiError> {
@@ -24,34 +23,69 @@ impl Controls {
         let index = cluster.control()?.snapshots.take(id, TIMEOUT_MS).await?;
         cluster.kind.refresh().await?;
         let first = status().first_index;
-        let sentence = if index == before.snapshot_index {
+        let mut sentence = if index == before.snapshot_index {
             format!("Node {id} already has a snapshot at index {index}.")
-        } else if first > before.first_index {
-            format!("Snapshot at index {index}. Node {id}'s log now begins at {first}.")
         } else {
-            let kept = count(
-                cluster.page.settings().limits.catchup_entries,
-                "entry",
-                "entries",
-            );
-            format!("Snapshot at index {index}. Logs keep {kept} for slow followers.")
+            format!("Node {id} took a snapshot at index {index}.")
         };
-        let next = (first <= index).then(|| FollowUp {
-            label: "Keep none and compact now",
-            run: Arc::new(move |action| action.run(self.compact())),
-        });
+        if first > before.first_index {
+            sentence += &format!(" Its log now begins at {first}.");
+        }
+        let kept = self.kept_entries();
+        let mut next = None;
+        if first <= index && kept > 0 {
+            sentence = format!("{sentence} {}", compaction::why_entries_stay(kept));
+            next = Some(FollowUp {
+                label: compaction::COMPACT,
+                run: Arc::new(move |action| action.run(self.compact())),
+            });
+        }
         Ok(Said {
             next,
             ..sentence.into()
         })
     }
 
-    /// Changes the setting, because a restart would otherwise bring the entries back from the disk.
-    async fn compact(self) -> Result<String, ApiError> {
-        let mut wanted = Settings::default();
-        wanted.limits.catchup_entries = 0;
-        self.configure(Change::to(&wanted).only(|name| name == "catchup_entries"))
+    pub(super) async fn snapshot_and_compact(self, id: u64) -> Result<Said, ApiError> {
+        let index = self
+            .client
+            .cluster()
+            .control()?
+            .snapshots
+            .take(id, TIMEOUT_MS)
             .await?;
-        Ok("Logs now keep no entries that are in their snapshot.".to_owned())
+        let mut said = self.compact().await?;
+        said.sentence = format!(
+            "Node {id} has a snapshot at index {index}. {}",
+            said.sentence
+        );
+        Ok(said)
+    }
+
+    /// Makes all logs drop the entries that their snapshots cover, and offers to undo that. It changes the setting, because a
+    /// restart would otherwise bring the entries back from the disk.
+    async fn compact(self) -> Result<Said, ApiError> {
+        let before = self.kept_entries();
+        let sentence = self.keep_entries(0).await?;
+        let undo = FollowUp {
+            label: "Undo this change",
+            run: Arc::new(move |action| action.run(self.keep_entries(before))),
+        };
+        Ok(Said {
+            next: Some(undo),
+            ..sentence.into()
+        })
+    }
+
+    /// Makes all logs keep this many of the entries that their snapshots cover.
+    pub(super) async fn keep_entries(self, kept: u64) -> Result<String, ApiError> {
+        let before = self.kept_entries();
+        self.configure(Change::of(&[(compaction::SETTING, &kept.to_string())]))
+            .await?;
+        Ok(compaction::setting_changed(before, kept))
+    }
+
+    fn kept_entries(self) -> u64 {
+        self.client.cluster().page.settings().limits.catchup_entries
     }
 }

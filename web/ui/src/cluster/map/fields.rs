@@ -1,4 +1,4 @@
-//! The fields of a message or a node, as in the paper's figure 2, and why a request is refused.
+//! The fields of a message, as in the paper's figure 2, and why a request is refused.
 
 use leptos::prelude::*;
 use tabraft::node::Refused;
@@ -23,63 +23,6 @@ fn field_list(fields: Vec<Field>, deciding: &str) -> impl IntoView + use<> {
         <dl class="figure-2" translate="no" data-testid="fields">
             {rows}
         </dl>
-    }
-}
-
-/// A click on a field that differs from the paper's says how.
-#[component]
-pub fn NodeFields(fields: Memo<Vec<Field>>) -> impl IntoView {
-    let opened = RwSignal::new("");
-    let remark = NodeRef::<leptos::html::P>::new();
-    let names = move || Vec::from_iter(fields.read().iter().map(|(name, _)| *name));
-    let row = move |name: &'static str| {
-        let value = move || {
-            fields
-                .get()
-                .into_iter()
-                .find(|field| field.0 == name)
-                .map(|field| field.1)
-        };
-        let toggle = move |_| {
-            opened.update(|open| *open = if *open == name { "" } else { name });
-            request_animation_frame(move || {
-                let options = web_sys::ScrollIntoViewOptions::new();
-                options.set_block(web_sys::ScrollLogicalPosition::Nearest);
-                if let Some(remark) = remark.try_get_untracked().flatten() {
-                    remark.scroll_into_view_with_scroll_into_view_options(&options);
-                }
-            });
-        };
-        let term = match figure2::field_remark(name) {
-            Some(_) => view! {
-                <button
-                    class="bare defined"
-                    type="button"
-                    data-testid=format!("field-{name}")
-                    title="Differs from the paper"
-                    aria-expanded=move || (opened.get() == name).to_string()
-                    on:click=toggle
-                >
-                    {name}
-                </button>
-            }
-            .into_any(),
-            None => name.into_any(),
-        };
-        view! {
-            <div>
-                <dt>{term}</dt>
-                <dd>{value}</dd>
-            </div>
-        }
-    };
-    view! {
-        <dl class="figure-2" translate="no" data-testid="fields">
-            <For each=names key=|name| *name children=row />
-        </dl>
-        <p class="hint" role="status" data-testid="field-remark" node_ref=remark>
-            {move || figure2::field_remark(opened.get())}
-        </p>
     }
 }
 

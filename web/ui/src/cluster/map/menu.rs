@@ -3,7 +3,7 @@
 use leptos::html;
 use leptos::prelude::*;
 
-use super::fields::{MessageFields, NodeFields};
+use super::fields::MessageFields;
 use crate::cluster::controls::Controls;
 use crate::cluster::controls::archive::ArchiveMenu;
 use crate::cluster::controls::link_buttons::LinkMenu;
@@ -62,8 +62,9 @@ pub fn MapMenu(
         let actions = Actions::new(below);
         let (title, inside) = match it {
             Menu::Node(id) | Menu::Row(id) => {
-                let inside = view! { <NodeMenu shown controls id actions /> }.into_any();
-                (format!("Node {}", name(id)), inside)
+                let status = shown.node(id, Memo::new(|_| true));
+                let inside = view! { <NodeActions node=controls.node(id) actions status /> };
+                (format!("Node {}", name(id)), inside.into_any())
             }
             Menu::Link(a, b) => {
                 let inside = view! { <LinkMenu controls pair=(a, b) actions /> };
@@ -162,32 +163,37 @@ fn Popover(title: String, it: Menu, redrawn: Trigger, children: Children) -> imp
     let length =
         move |of: fn((Area, Area)) -> f64| move || rem(place.get().map_or(0.0, of).round());
     let close = NodeRef::<html::Button>::new();
-    // A link's form begins with a choice, which changes nothing by itself. A node's menu begins with actions.
+    // A node's menu has a header of its own, which changes with its submenus.
+    let is_node_menu = matches!(it, Menu::Node(_) | Menu::Row(_));
+    // A link's form begins with a choice, which changes nothing by itself.
     Effect::new(move |_| {
         let close = close.get();
         if !focus_first(".map .menu form select, .map .menu textarea") {
             focus(close.as_ref());
         }
     });
-    let look_inside = match it {
-        Menu::Node(id) | Menu::Row(id) => Some(view! {
-            <button
-                class="link"
-                type="button"
-                data-testid="look-inside"
-                title="Its memory and its disk"
-                hidden=move || navigation.inspected_node() == Some(id)
-                on:click=move |_| navigation.look_inside(id)
-            >
-                "Look inside"
-            </button>
-        }),
-        _ => None,
-    };
+    let head = (!is_node_menu).then(|| {
+        view! {
+            <div class="head">
+                <h2>{title}</h2>
+                <button
+                    class="quiet close"
+                    type="button"
+                    aria-label="Close"
+                    data-testid=Control::CloseMenu.test_id()
+                    node_ref=close
+                    on:click=move |_| navigation.close_menu()
+                >
+                    "×"
+                </button>
+            </div>
+        }
+    });
     let escape = on_escape(move || navigation.close_menu());
     view! {
         <div
             class="card raised menu over-map"
+            class:node-menu=is_node_menu
             class:beside=move || place.read().is_none()
             class:anchored=move || place.read().is_some()
             role="dialog"
@@ -202,20 +208,7 @@ fn Popover(title: String, it: Menu, redrawn: Trigger, children: Children) -> imp
             style=("--right", length(|(_, room)| room.right))
             style=("--bottom", length(|(_, room)| room.bottom))
         >
-            <div class="head">
-                <h2>{title}</h2>
-                {look_inside}
-                <button
-                    class="quiet close"
-                    type="button"
-                    aria-label="Close"
-                    data-testid=Control::CloseMenu.test_id()
-                    node_ref=close
-                    on:click=move |_| navigation.close_menu()
-                >
-                    "×"
-                </button>
-            </div>
+            {head}
             {children()}
         </div>
     }
@@ -253,14 +246,5 @@ fn EventMenu(shown: Shown, controls: Controls, event: Coming, marked: Marked) ->
         <p>{isolated(&event.what)}</p>
         {fields}
         <EventActions controls id is_message=event.is_message then />
-    }
-}
-
-#[component]
-fn NodeMenu(shown: Shown, controls: Controls, id: u64, actions: Actions) -> impl IntoView {
-    let node = shown.node(id, Memo::new(|_| true));
-    view! {
-        <NodeActions node=controls.node(id) actions />
-        <NodeFields fields=Memo::new(move |_| node.with(figure2::node_fields)) />
     }
 }

@@ -12,6 +12,7 @@ use crate::state::live::Client;
 use crate::state::shown::Shown;
 use browser::clock::ticking_ms;
 use model::{CallOptions, NodeStatus, State};
+use view_model::nodes::menu::short_write;
 
 #[component]
 pub fn WriteHere(
@@ -51,6 +52,11 @@ pub fn WriteHere(
             Ok(committed(client, written, start_ms, ""))
         });
     };
+    Effect::new(move |_| {
+        controls
+            .typed_write
+            .set(Some(short_write(&key.read(), &value.read())))
+    });
     controls.on_put_at(|| true, put);
     let reason = Memo::new(move |_| action.is_waiting().then(|| node.with(reason_to_wait)));
     Effect::new(move |_| reason.get().map(|reason| action.advise(reason)));

@@ -34,6 +34,7 @@ use crate::widgets::focus::focus_where_it_is;
 use crate::widgets::program::Later;
 use model::{Consistency, NodeStatus};
 use view_model::navigation::control::Control;
+use view_model::nodes::menu::short_write;
 use view_model::text::figures;
 
 /// Each put takes the next of these, so that it changes what the nodes show.
@@ -103,6 +104,13 @@ pub fn Write(
         event.prevent_default();
         send_typed(choice.node.get_untracked());
     };
+    Effect::new(move |_| {
+        if shown.viewed_node.get().is_none() {
+            controls
+                .typed_write
+                .set(Some(short_write(&key.read(), &value.read())));
+        }
+    });
     controls.on_put_at(
         move || shown.viewed_node.get().is_none(),
         move |id| send_typed(Some(id)),
