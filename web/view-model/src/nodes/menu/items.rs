@@ -156,7 +156,7 @@ impl MenuFacts {
         let explanation = if self.allowed.state == State::Running {
             "Keeps running, but its Raft messages are lost."
         } else {
-            "When it runs again, its Raft messages are lost."
+            "All Raft messages to it and from it are lost."
         };
         let label = "Cut off from the other nodes";
         let can_be_cut_off = !self.neighbours().is_empty();
