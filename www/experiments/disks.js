@@ -225,8 +225,8 @@ export const twoNodes = {
     settings(
       { revive: "manual" },
       {
-        title: "Turn revival off",
-        ask: "In Settings, under Single rules, set “Restart crashed nodes” to manual.",
+        title: "Turn automatic restarts off",
+        ask: "In Settings, set “Restart crashed nodes” to “Never”.",
         why: "A crashed node now stays down.",
       },
     ),
@@ -249,8 +249,8 @@ export const twoNodes = {
     settings(
       { revive: "auto" },
       {
-        title: "Turn revival on",
-        ask: "In Settings, under Single rules, set “Restart crashed nodes” to auto.",
+        title: "Turn automatic restarts on",
+        ask: "In Settings, set “Restart crashed nodes” to “With 2 nodes”.",
         why: "A tab now restarts a crashed node from its disk.",
       },
     ),
@@ -262,7 +262,7 @@ export const twoNodes = {
         needs: [settingsAre({ revive: "auto" })],
         predict: "Will writes stop again?",
         ask: `${CRASH_LEADER} The page then writes a key.`,
-        why: "A tab restarted the node at once. Revival isn't part of Raft: it needs storage that the nodes share.",
+        why: "A tab restarted the node at once. An automatic restart isn't part of Raft: it needs storage that the nodes share.",
       },
       async (lab) => {
         lab.took = await lab.writes("experiment/after");

@@ -49,10 +49,10 @@ export const figure8 = {
       PAPER,
       {
         title: "Rely on timeouts",
-        ask: "In Settings, choose Ordinary servers.",
+        ask: "In Settings, choose the preset “Ordinary servers”.",
         at: "open-settings behave-servers",
-        why: "The paper has no such shortcuts.",
-        terms: ["salvage", "succession", "election timeout"],
+        why: "That switches off instant failover and reading a crashed leader's disk, so nodes rely on their election timeout, as in the paper.",
+        terms: ["election timeout"],
       },
       async ({ now: { tickMs } }) => {
         if (!isSimulated() && tickMs < TICK_MS_MIN) {

@@ -94,27 +94,40 @@ export const fits = ({ nodes, orMore }) => (_, status) => {
 
 /** The page's labels of the settings that experiments change. @type {Record<string, string>} */
 const LABELS = {
-  snapshotEntries: "“Take a snapshot above”",
-  catchupEntries: "“Keep for slow followers”",
-  salvage: "“Read a dead leader's log”",
-  succession: "“Elect at once after a crash”",
-  revive: "“Restart crashed nodes”",
-  rules: "Rules",
+  snapshotEntries: "Take a snapshot after",
+  catchupEntries: "Keep for slow followers",
+  salvage: "Read a crashed leader's disk",
+  succession: "Instant failover",
+  revive: "Restart crashed nodes",
   preVote: "Pre-vote",
   checkQuorum: "Check quorum",
-  linkDelayMs: "“Delay on all links”",
-  linkLossPct: "“Loss on all links”",
+  linkDelayMs: "One-way delay",
+  linkLossPct: "Message loss",
 };
+
+/** The page's labels of the values of `revive` and `rules`. @type {Record<string, string>} */
+const CHOICES = { auto: "“With 2 nodes”", all: "“Always”", manual: "“Never”", paper: "“The paper”", production: "“Browser tabs”" };
 
 /** The settings of an experiment that is about something which the paper's rules lack. @type {Partial<Tabraft.LiveSettings>} */
 export const PRODUCTION = { rules: "production", preVote: "auto", checkQuorum: "auto" };
 
-/** "Pre-vote to off and Rules to paper"; empty if all are as wanted. @param {object} wanted @param {Record<string, unknown>} now */
+/**
+ * Lists what the visitor must change, such as "“Pre-vote” to off and the preset to “The paper”". Empty if all settings are as wanted.
+ * @param {Record<string, unknown>} wanted
+ * @param {Record<string, unknown>} now
+ */
 export const wrongSettings = (wanted, now) => {
-  /** @param {unknown} value */
-  const switched = (value) => (value === true ? "on" : value === false ? "off" : value);
-  const wrong = Object.entries(wanted).filter(([name, value]) => now[name] !== value);
-  return wrong.map(([name, value]) => `${LABELS[name] ?? name} to ${switched(value)}`).join(" and ");
+  const isPaper = (wanted.rules ?? now.rules) === "paper";
+  /** The value as the form shows it. A switch doesn't show whether it follows the rules. @param {string} name @param {unknown} value */
+  const shown = (name, value) => {
+    if (name === "revive" || name === "rules") return CHOICES[String(value)];
+    if (value === "auto") return isPaper ? "off" : "on";
+    return value === true ? "on" : value === false ? "off" : value;
+  };
+  /** @param {string} name */
+  const label = (name) => (name === "rules" ? "the preset" : `“${LABELS[name] ?? name}”`);
+  const wrong = Object.entries(wanted).filter(([name, value]) => shown(name, now[name]) !== shown(name, value));
+  return wrong.map(([name, value]) => `${label(name)} to ${shown(name, value)}`).join(" and ");
 };
 
 /** @param {Partial<Tabraft.LiveSettings>} wanted @returns {Need} */

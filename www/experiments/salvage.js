@@ -59,7 +59,7 @@ const crashAlone = {
   predict: "The other nodes can read its disk. Are the two writes lost?",
   why: ({ salvaged }) =>
     salvaged.isRead
-      ? "It first copied them from the crashed leader's disk. We call that salvage. In plain Raft, it couldn't read that disk, and they would be lost."
+      ? "It first copied them from the crashed leader's disk. The setting “Read a crashed leader's disk” allows that. In plain Raft, it couldn't read that disk, and they would be lost."
       : "It did not succeed in reading the crashed leader's disk. Raft may lose them, because they were never committed.",
   ask: "Crash the node that has the two entries. The page then heals the links, and looks inside the new leader.",
   at: ({ old, crashed }) => (crashed ? `map-node-${old.id}` : `crash-${old.id}`),
@@ -123,7 +123,7 @@ export const salvage = {
       seen: endings(salvaged.codes),
       holds: !salvaged.codes.includes("acknowledged"),
     },
-    { theory: "With shared storage, salvage keeps both writes. Raft doesn't promise that.", seen: salvaged.words, holds: salvaged.isRead },
+    { theory: "With shared storage, reading the crashed leader's disk keeps both writes. Raft doesn't promise that.", seen: salvaged.words, holds: salvaged.isRead },
   ],
   after: restore,
 };

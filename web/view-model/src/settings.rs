@@ -1,5 +1,8 @@
 //! Shows numeric settings in the units that people think in, and reads them as people type them. An error says what
-//! the value must be.
+//! the value must be. [`labels`] names and explains the settings, and [`form`] arranges them.
+
+pub mod form;
+pub mod labels;
 
 use tabraft::node::ELECTION_TICKS;
 
@@ -64,19 +67,6 @@ pub fn format(setting: &Setting, settings: &Settings) -> String {
     }
 }
 
-/// The words for a choice. "auto" also says what it comes to in a cluster with this many voters.
-pub fn choice_label(choice: &str, setting: &Setting, settings: &Settings, voters: usize) -> String {
-    let mut auto = settings.clone();
-    if choice != "auto" || setting.set(&mut auto, choice).is_err() {
-        return choice.to_owned();
-    }
-    let is_on = match setting.values {
-        Values::Revive(_) => auto.revives(voters),
-        _ => !auto.is_paper,
-    };
-    format!("auto ({})", if is_on { "on" } else { "off" })
-}
-
 /// The typed value as in the URL.
 pub fn parse(typed: &str, setting: &Setting, settings: &Settings) -> Result<String, String> {
     let bounds = match &setting.values {
@@ -138,10 +128,10 @@ pub fn differences(Differences { nodes, here }: &Differences) -> String {
     let labels = Vec::from_iter(
         here.names()
             .filter_map(Setting::named)
-            .map(|setting| format!("“{}”", setting.label)),
+            .map(|setting| format!("“{}”", labels::label(setting))),
     );
     format!(
-        "{} with another value for {} than this tab. A tab's address applies only to its own nodes.",
+        "{} with another value for {} than this tab. A tab's URL applies only to its own nodes.",
         with_verb(nodes, "runs", "run"),
         labels.join(", ")
     )

@@ -114,11 +114,12 @@ async fn panels(tab: &Tab) -> Result<usize> {
     tab.press("keep-remove-1").await?;
     tab.press("more-1").await?;
 
-    tab.press("settings-more").await?;
+    tab.reveal("settings-pre-vote").await?;
+    looks += look(tab, "settings").await?;
     tab.set("settings-snapshot-entries", "0").await?;
     tab.fails("settings-snapshot-entries-notes", "BAD_ARGUMENT")
         .await?;
-    looks += look(tab, "settings").await?;
+    looks += look(tab, "a submenu of the settings").await?;
     tab.press_put().await?;
     tab.press("steps-open").await?;
     tab.until("the('diagram-only').checkVisibility()").await?;

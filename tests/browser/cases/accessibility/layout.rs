@@ -38,6 +38,8 @@ pub async fn fit_for_fingers(case: &Case) -> Result<()> {
             "open-inspect-events",
             "open-measure",
             "open-settings",
+            "settings-snapshots",
+            "settings-pauses",
             "settings-more",
             "open-files",
             "menu-open",

@@ -188,13 +188,30 @@ pub async fn settings_as_typed(case: &Case) -> Result<()> {
         .await
 }
 
-/// On a low screen, the button would otherwise seem to do nothing.
+/// On a low screen, a submenu's button is at the end of a list that scrolls. The submenu must still begin in view.
 pub async fn further_settings_come_into_view(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     tab.on_screen(Screen::new(1366, 680, false)).await?;
     tab.press("open-settings").await?;
-    tab.press("settings-more").await?;
-    tab.until("[the('settings-pre-vote'), the('settings-check-quorum')].every((it) => it.offsetWidth && it.getBoundingClientRect().bottom < the('settings-more').closest('.panel').getBoundingClientRect().bottom)").await
+    tab.press("settings-snapshots").await?;
+    tab.until_focused("settings-back").await?;
+    tab.until("the('settings-back').getBoundingClientRect().top >= the('close-settings').getBoundingClientRect().bottom && the('settings-catchup-entries').offsetWidth && !the('settings-pre-vote').offsetWidth").await?;
+    tab.press_key(Key::Escape).await?;
+    tab.until_focused("settings-snapshots").await
+}
+
+pub async fn switches_show_the_value_in_force(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&rules=paper").await?;
+    tab.ready().await?;
+    tab.press("settings-pre-vote").await?;
+    tab.says("behave-custom", "The paper").await?;
+    ensure!(tab.settings().await?["preVote"] == "on");
+    tab.until("the('settings-succession').disabled && the('settings-succession').ariaChecked === 'false' && the('settings-revive').value === 'manual'").await?;
+    tab.press("settings-pre-vote").await?;
+    tab.until("the('behave-paper').checked && (await tabraft.settings()).preVote === 'auto'")
+        .await?;
+    tab.press("behave-tabs").await?;
+    tab.until("!the('settings-succession').disabled && ['pre-vote', 'succession'].every((name) => the(`settings-${name}`).ariaChecked === 'true')").await
 }
 
 /// A snapshot's result compacts the log, which can be undone. A follower that was down then installs the snapshot, and the page says so.

@@ -73,7 +73,7 @@ pub async fn first_visit(case: &Case) -> Result<()> {
 pub async fn settings_kept(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&catchup_entries=77").await?;
     tab.set("settings-snapshot-entries", "20").await?;
-    tab.choose("settings-salvage", "off").await?;
+    tab.press("settings-salvage").await?;
     tab.until("!(await tabraft.settings()).salvage").await?;
     let stored = kept(&tab).await?;
     ensure!(stored.contains("\"snapshotEntries\":20"), "{stored}");

@@ -32,6 +32,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, logs::logs_scroll),
     entry!(CHROMIUM, controls::from_the_page),
     entry!(CHROMIUM, controls::further_settings_come_into_view),
+    entry!(CHROMIUM, controls::switches_show_the_value_in_force).quick(),
     entry!(CHROMIUM, keys::keys_are_edited_in_their_rows),
     entry!(CHROMIUM of ALL, keys::editing_changes_only_what_was_typed).quick(),
     entry!(CHROMIUM of BOTH, keys::rows_stay_while_the_list_is_in_use).quick(),

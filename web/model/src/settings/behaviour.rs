@@ -33,14 +33,6 @@ impl Behaviour {
         }
     }
 
-    pub fn description(self) -> &'static str {
-        match self {
-            Self::Paper => "Raft's basic rules, in slow motion.",
-            Self::Servers => "Adds pre-vote, check quorum and retries.",
-            Self::Tabs => "Nodes are also told of a crash, and elect at once.",
-        }
-    }
-
     fn rules(self) -> Rules {
         if self == Self::Paper {
             Rules::PAPER
@@ -69,6 +61,22 @@ impl Settings {
                     .less(&self.shortcuts(*behaviour).only(|name| self.offers(name)))
                     .is_empty()
         })
+    }
+
+    /// The preset that needs the fewest changes to give these settings.
+    pub fn closest_behaviour(&self) -> Behaviour {
+        if self.is_paper {
+            return Behaviour::Paper;
+        }
+        let changes = |behaviour| {
+            let shortcuts = self.shortcuts(behaviour).only(|name| self.offers(name));
+            self.less(&shortcuts).names().count()
+        };
+        if changes(Behaviour::Servers) < changes(Behaviour::Tabs) {
+            Behaviour::Servers
+        } else {
+            Behaviour::Tabs
+        }
     }
 
     pub fn change_to_behaviour(&self, behaviour: Behaviour) -> Change {

@@ -1,4 +1,4 @@
-//! The settings of a cluster: their names, values and descriptions.
+//! The settings of a cluster: their names and values. The view-model has their labels.
 
 use super::{
     Bounds, Durability, LOSS_MAX_PCT, NODES_MAX, Revive, SWITCH, Settings, choice, cluster_name,
@@ -10,9 +10,6 @@ use super::{
 pub struct Setting {
     /// Its name in the URL. [`Setting::key`] is its name in the console API.
     pub name: &'static str,
-    pub label: &'static str,
-    /// What it does.
-    pub description: &'static str,
     /// Whether it can change while the cluster is running.
     pub is_live: bool,
     pub values: Values,
@@ -53,44 +50,31 @@ const PAUSE_TICKS: Bounds = 2..=43_200;
 pub static ALL: [Setting; 19] = [
     Setting {
         name: "cluster",
-        label: "Cluster",
-        description: "The cluster's name. Tabs that open the same name share one cluster.",
         is_live: false,
         values: Values::Name((|s| &s.cluster, |s| &mut s.cluster)),
     },
     Setting {
         name: "nodes",
-        label: "Nodes",
-        description: "Number of nodes in a new cluster.",
         is_live: false,
         values: Values::Number(1..=NODES_MAX, (|s| &s.nodes, |s| &mut s.nodes)),
     },
     Setting {
         name: "archive",
-        label: "Archive",
-        description: "A new cluster also keeps its committed log outside the nodes, so that new nodes can continue when the disks are lost.",
         is_live: false,
         values: Values::Switch((|s| &s.archive, |s| &mut s.archive)),
     },
     Setting {
         name: "durability",
-        label: "Durability",
-        description: "strict: a write counts once it is on disk. relaxed: once the operating system has it, so a \
-             power cut may undo it.",
         is_live: false,
         values: Values::Durability((|s| &s.durability, |s| &mut s.durability)),
     },
     Setting {
         name: "tick_ms",
-        label: "Election timeout",
-        description: "A follower that hears no leader for a random time in this range starts an election.",
         is_live: true,
         values: Values::Number(10..=1_000, (|s| &s.tick_ms, |s| &mut s.tick_ms)),
     },
     Setting {
         name: "snapshot_entries",
-        label: "Take a snapshot above",
-        description: "New entries since the last one. A node with many keys stretches the default up to 50,000.",
         is_live: true,
         values: Values::Number(
             1..=100_000_000,
@@ -102,8 +86,6 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "snapshot_bytes",
-        label: "Also take a snapshot after",
-        description: "The memory of the entries since the last one.",
         is_live: true,
         values: Values::Number(
             1 << 10..=1 << 30,
@@ -115,8 +97,6 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "catchup_entries",
-        label: "Keep for slow followers",
-        description: "A follower that needs older entries gets the snapshot.",
         is_live: true,
         values: Values::Number(
             0..=100_000_000,
@@ -128,31 +108,21 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "salvage",
-        label: "Read a dead leader's log",
-        description: "When a leader dies, its successor reads the log from its disk. Only with production rules.",
         is_live: true,
         values: Values::Switch((|s| &s.salvage, |s| &mut s.salvage)),
     },
     Setting {
         name: "succession",
-        label: "Elect at once after a crash",
-        description: "When a leader dies, a follower starts an election without waiting for its timeout. Only \
-         with production rules.",
         is_live: true,
         values: Values::Switch((|s| &s.succession, |s| &mut s.succession)),
     },
     Setting {
         name: "revive",
-        label: "Restart crashed nodes",
-        description: "Who restarts a crashed node. auto: the page, if there are two voters. all: the page, in \
-             any cluster. manual: only you. A stopped node stays stopped. Only with production rules.",
         is_live: true,
         values: Values::Revive((|s| &s.revive, |s| &mut s.revive)),
     },
     Setting {
         name: "sit_out_ticks",
-        label: "Delay elections after a pause of",
-        description: "A follower that was paused this long starts no election on waking. Only with production rules.",
         is_live: true,
         values: Values::Number(
             PAUSE_TICKS,
@@ -161,8 +131,6 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "step_down_ticks",
-        label: "Step down after a pause of",
-        description: "A leader that was paused this long gives up the lead. Only with production rules.",
         is_live: true,
         values: Values::Number(
             PAUSE_TICKS,
@@ -174,37 +142,26 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "reopen_ticks",
-        label: "Restart after a pause of",
-        description: "A node that was paused this long starts again from its disk.",
         is_live: true,
         values: Values::Number(PAUSE_TICKS, (|s| &s.reopen_ticks, |s| &mut s.reopen_ticks)),
     },
     Setting {
         name: "rules",
-        label: "Rules",
-        description: "production: Raft as etcd and TiKV run it. paper: only the paper's rules, and a write is sent once.",
         is_live: true,
         values: Values::Rules((|s| &s.is_paper, |s| &mut s.is_paper)),
     },
     Setting {
         name: "pre_vote",
-        label: "Pre-vote",
-        description: "A node asks whether it could win before it starts a new term. auto: only with production rules.",
         is_live: true,
         values: Values::Auto((|s| &s.pre_vote, |s| &mut s.pre_vote)),
     },
     Setting {
         name: "check_quorum",
-        label: "Check quorum",
-        description: "A leader steps down if no majority answers, and a node that hears a leader ignores requests for votes. auto: only \
-               with production rules.",
         is_live: true,
         values: Values::Auto((|s| &s.check_quorum, |s| &mut s.check_quorum)),
     },
     Setting {
         name: "link_delay_ms",
-        label: "Delay on all links",
-        description: "One way. A round trip takes twice as long.",
         is_live: true,
         values: Values::Decimal(
             60_000.0,
@@ -213,8 +170,6 @@ pub static ALL: [Setting; 19] = [
     },
     Setting {
         name: "link_loss_pct",
-        label: "Loss on all links",
-        description: "The share of Raft messages that are dropped.",
         is_live: true,
         values: Values::Decimal(
             LOSS_MAX_PCT,

@@ -176,7 +176,7 @@ impl Backend for Keeper {
     }
 
     fn check_settings(&self, page: &PageState, settings: &Settings) -> Result<(), ApiError> {
-        page.check_offered(!settings.salvage, "Salvage")
+        page.check_offered(!settings.salvage, "Reading a crashed leader's disk")
     }
 }
 

@@ -42,6 +42,13 @@ pub fn Entries(shown: Shown, shortcuts: Shortcuts, controls: Controls) -> impl I
         Some(behaviour) => format!(" {}", behaviour.name()),
         None => " custom".to_owned(),
     };
+    let words = move || match behaviour.get() {
+        None if !differs.get() => {
+            let base = controls.editable.read().closest_behaviour();
+            format!(" {}, changed", base.name())
+        }
+        _ => remark(),
+    };
     // The past may have had other settings. A cluster's own are read with its members.
     let is_unusual = move || {
         (differs.get() || behaviour.get() != Some(Behaviour::Tabs))
@@ -59,7 +66,7 @@ pub fn Entries(shown: Shown, shortcuts: Shortcuts, controls: Controls) -> impl I
                     view! {
                         <PanelButton panel=Panel::Settings>
                             <small class="pill" hidden=move || !is_unusual() data-claims=remark>
-                                {remark}
+                                {words}
                             </small>
                         </PanelButton>
                     }

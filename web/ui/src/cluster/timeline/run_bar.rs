@@ -68,11 +68,10 @@ fn words(run: &Run) -> String {
 
 /// The build that saved the run, and the settings that differed from their defaults.
 fn settings(run: &Run) -> String {
-    let all = run.about.settings.iter();
-    let pairs: Vec<_> = all.map(|(name, value)| format!("{name}={value}")).collect();
-    let settings = match pairs.is_empty() {
-        true => "default settings".to_owned(),
-        false => pairs.join(", "),
+    let settings = if run.about.settings.is_empty() {
+        "the defaults".to_owned()
+    } else {
+        view_model::settings::labels::parameters(&run.about.settings)
     };
-    format!("Saved by build {}, with {settings}", run.about.build)
+    format!("Saved by build {}. Settings: {settings}", run.about.build)
 }

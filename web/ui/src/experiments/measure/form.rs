@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::Measuring;
 use crate::panels::copy_link::copy;
-use crate::panels::settings::fields::{NumberField, SettingField, TIMING};
+use crate::panels::settings::fields::{NumberField, setting_fields};
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_first;
@@ -14,10 +14,11 @@ use model::ApiError;
 use model::experiments::fault::{Failure, Fault, Who};
 use model::experiments::measure::plan::{Plan, Planned, Question};
 use model::experiments::set_up::{SetUp, TRIALS};
-use model::settings::{Behaviour, Setting};
+use model::settings::{Behaviour, Settings};
 use view_model::measure::{repairs, words};
 use view_model::navigation::panel::Panel;
-use view_model::settings::{disk_delay_ms, whole};
+use view_model::settings::form::TIMING;
+use view_model::settings::{disk_delay_ms, labels, whole};
 use view_model::text::number;
 
 const FORM: &str = "measure";
@@ -27,7 +28,7 @@ fn focus_refused_field() -> bool {
     focus_first("#measure .setting:has(.bad) input")
 }
 
-/// The row that the form describes. The first run of a size also measures the machine's noise.
+/// The row that the form describes. The first comparison with this many nodes also measures the machine's noise.
 fn own_plan(measuring: Measuring, shown: Shown) -> Plan {
     let SetUp {
         who,
@@ -74,17 +75,22 @@ pub fn Form(measuring: Measuring, shown: Shown) -> impl IntoView {
     let is_by_hand = Memo::new(move |_| set_up.read().who.is_none());
     let only_writes = Memo::new(move |_| is_by_hand.get() && measuring.question.get().is_none());
     let is_locked = Memo::new(move |_| measuring.runs() || shown.viewing.get());
+    // A question changes the settings from trial to trial.
+    let values = Signal::derive(move || {
+        if measuring.runs() {
+            controls.settings.get()
+        } else {
+            controls.editable.get()
+        }
+    });
     view! {
         <fieldset class="part settings" class:asked=move || measuring.question.get().is_some() disabled=is_locked>
             <div class="part own-row">
                 <FailureFields set_up is_by_hand />
                 <b>{move || measuring.question.get().map(|(question, fault)| words::question(question, fault))}</b>
             </div>
-            <BehaviourField measuring />
-            {Setting::live()
-                .filter(|setting| TIMING.contains(&setting.name))
-                .map(|setting| view! { <SettingField controls setting form=FORM /> })
-                .collect_view()}
+            <BehaviourField measuring values />
+            {setting_fields(controls, values, TIMING, FORM)}
         </fieldset>
         <Start measuring shown is_locked only_writes />
         <Questions measuring shown is_locked />
@@ -118,7 +124,7 @@ fn Start(
         Some(match progress.total {
             _ if progress.is_stopping => "cleaning up…".to_owned(),
             Some(total) => format!("trial {} of {total}", total.min(progress.done + 1)),
-            None => format!("waiting for failure {}", progress.done + 1),
+            None => format!("failures measured: {}", progress.done),
         })
     });
     let estimate = move || match progress.get() {
@@ -147,11 +153,11 @@ fn Start(
     };
     let method = move || {
         if only_writes.get() {
-            "The page only writes. Crash a node, cut a link or close a tab."
+            "While the measurement runs, the page keeps writing. Crash a node, cut a link or close a tab."
         } else if measuring.question.get().is_some() {
-            "This question sets the conditions that its rows name. Your settings return afterwards."
+            "The fields above show the settings of the current trial. Your own settings return afterwards."
         } else {
-            "The page keeps writing, causes the failure, and repairs it. Then it reads every write back."
+            "In each trial, the page causes the failure while it writes, repairs it, and checks that no write was lost."
         }
     };
     let repair_notice = Memo::new(move |_| {
@@ -159,7 +165,7 @@ fn Start(
             repairs::report(&client.cluster().measure.repaired())
         } else if only_writes.get() {
             // *Start* repairs nothing if the visitor causes the failures.
-            measuring.announce_repairs("A preset question")
+            measuring.announce_repairs("A question below")
         } else {
             measuring.announce_repairs("Measuring")
         }
@@ -184,13 +190,13 @@ fn Start(
             <button
                 type="button"
                 data-testid="measure-link"
-                title="It opens this set-up, ready to start"
+                title="The link opens this form with the same choices"
                 hidden=is_locked
                 on:click=copy_link
             >
                 "Copy link"
             </button>
-            <div class="notes" role="group" aria-label="About this run" tabindex="0">
+            <div class="notes" role="group" aria-label="About this measurement" tabindex="0">
                 <p class="hint repairs" data-testid="measure-repairs" hidden=move || repair_notice.read().is_none()>
                     {repair_notice}
                 </p>
@@ -246,7 +252,7 @@ fn Questions(measuring: Measuring, shown: Shown, is_locked: Memo<bool>) -> impl 
     };
     view! {
         <div class="part questions">
-            <h3>"Or start from a question"</h3>
+            <h3>"Or measure the answer to a question"</h3>
             {Question::ALL.into_iter().enumerate().map(question).collect_view()}
             <button
                 class="link"
@@ -266,7 +272,7 @@ fn FailureFields(set_up: RwSignal<SetUp>, is_by_hand: Memo<bool>) -> impl IntoVi
     let subjects = [
         (Some(Who::Leader), "The leader"),
         (Some(Who::Follower), "A follower"),
-        (None, "By hand"),
+        (None, "I cause the failures myself"),
     ];
     let choose_who = move |event| {
         set_up.write().who = Who::ALL
@@ -283,7 +289,7 @@ fn FailureFields(set_up: RwSignal<SetUp>, is_by_hand: Memo<bool>) -> impl IntoVi
     };
     let number = move |label,
                        hook: &'static str,
-                       unit: &str,
+                       unit: &'static str,
                        field: fn(&mut SetUp) -> &mut u64,
                        parse: fn(&str) -> Result<u64, String>| {
         let apply = move |typed: String| async move {
@@ -294,7 +300,7 @@ fn FailureFields(set_up: RwSignal<SetUp>, is_by_hand: Memo<bool>) -> impl IntoVi
             <NumberField
                 label
                 hook
-                unit=unit.to_owned()
+                unit
                 value=Memo::new(move |_| field(&mut set_up.get()).to_string())
                 apply
             />
@@ -342,7 +348,7 @@ fn FailureFields(set_up: RwSignal<SetUp>, is_by_hand: Memo<bool>) -> impl IntoVi
                 )}
             </Show>
             {number(
-                "Trials",
+                "Number of trials",
                 "measure-trials",
                 "",
                 |set_up| &mut set_up.trials,
@@ -354,9 +360,9 @@ fn FailureFields(set_up: RwSignal<SetUp>, is_by_hand: Memo<bool>) -> impl IntoVi
 
 /// Unlike in *Settings*, the timeout stays, so that only one condition changes.
 #[component]
-fn BehaviourField(measuring: Measuring) -> impl IntoView {
+fn BehaviourField(measuring: Measuring, values: Signal<Settings>) -> impl IntoView {
     let (controls, action) = (measuring.controls, ActionStatus::keeping());
-    let current = Memo::new(move |_| controls.editable.read().behaviour());
+    let current = Memo::new(move |_| values.read().behaviour());
     let choose = move |event| {
         if let Some(behaviour) = Behaviour::ALL
             .into_iter()
@@ -386,7 +392,7 @@ fn BehaviourField(measuring: Measuring) -> impl IntoView {
                             }
                         })}
                     <option value="" hidden disabled prop:selected=move || current.get().is_none()>
-                        "Custom"
+                        {move || current.get().is_none().then(|| labels::preset(&values.read()))}
                     </option>
                 </select>
             </label>

@@ -2,123 +2,95 @@
 
 pub mod break_raft;
 pub mod fields;
+mod presets;
+mod submenu;
 
 use leptos::prelude::*;
 
-use self::fields::{Resets, SettingField, TIMING};
+use self::fields::{Resets, Switch, setting_fields};
+use self::presets::Presets;
+use self::submenu::{Submenu, Submenus};
 use crate::cluster::controls::Controls;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::preference::REPLAYS;
 use model::Change;
-use model::settings::{ALL, Behaviour, Setting, Settings};
-
-const FORM: &str = "settings";
-
-const SNAPSHOTS: &[&str] = &["snapshot_entries", "catchup_entries"];
-/// The first of the further settings, because their button names them.
-const RULES: &[&str] = &["rules", "pre_vote", "check_quorum"];
+use model::settings::{ALL, Settings};
+use view_model::settings::{form, labels};
 
 /// Its children are what only this kind of cluster has.
 #[component]
 pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children) -> impl IntoView {
-    let (settings, action, has_more) = (
-        controls.editable,
-        ActionStatus::keeping(),
-        RwSignal::new(false),
-    );
+    let settings = controls.editable;
+    let submenus = Submenus::new();
     let resets = Resets(Trigger::new());
     provide_context(resets);
-    let fields = move |is_wanted: fn(&Setting) -> bool| {
-        let offered = Setting::live()
-            .filter(|setting| is_wanted(setting) && settings.read_untracked().offers(setting.name));
-        offered
-            .map(|setting| view! { <SettingField controls setting form=FORM /> })
-            .collect_view()
-    };
-    let current = Memo::new(move |_| settings.read().behaviour());
-    let behaviour = move |behaviour: Behaviour| {
-        let choose = move |_| {
-            action.run(controls.configure(settings.get_untracked().change_to_behaviour(behaviour)))
-        };
+    let fields = move |group| setting_fields(controls, settings.into(), group, "settings");
+    let why_disabled = move |reason: &'static str| {
         view! {
-            <label class="choice">
-                <input
-                    type="radio"
-                    name="behaviour"
-                    data-testid=format!("behave-{}", behaviour.name())
-                    prop:checked=move || current.get() == Some(behaviour)
-                    on:change=choose
-                />
-                <b>{behaviour.label()}</b>
-                <span>{behaviour.description()}</span>
-            </label>
+            <p class="hint" hidden=move || !settings.read().is_paper>
+                {reason}
+            </p>
         }
     };
+    let reset_action = ActionStatus::keeping();
     let reset = move |_| {
         resets.0.notify();
-        action.run(controls.configure(settings.get_untracked().change_to_defaults()));
-    };
-    let toggle_more = move |event: leptos::ev::MouseEvent| {
-        has_more.update(|has| *has = !*has);
-        if has_more.get_untracked() {
-            let button = event_target::<web_sys::Element>(&event);
-            request_animation_frame(move || button.scroll_into_view());
-        }
-    };
-    let switch_replays = move |event| {
-        if !REPLAYS.switch(event_target_checked(&event)) {
-            action.refuse("The browser cannot store this choice.");
-        }
+        reset_action.run(controls.configure(settings.get_untracked().change_to_defaults()));
     };
     view! {
-        <fieldset class="settings" disabled=viewing>
-            <Unequal controls />
-            <div class="part" role="radiogroup" aria-labelledby="behaviour-title">
-                <h3 id="behaviour-title">
-                    "Nodes behave like"
-                    <span class="pill warn" data-testid="behave-custom" hidden=move || current.get().is_some()>
-                        "Custom"
-                    </span>
-                </h3>
-                {Behaviour::ALL.map(behaviour)}
-                <ActionMessage action hook="settings-told" />
+        <fieldset class="settings" disabled=viewing on:keydown=submenus.on_escape()>
+            {submenus.back_button()}
+            <div id=submenu::MAIN_ID hidden=move || submenus.is_any_open()>
+                <Unequal controls />
+                <Presets controls />
+                <div class="part">
+                    <h3>"Raft extensions, as in etcd"</h3>
+                    {fields(form::EXTENSIONS)}
+                </div>
+                <div class="part">
+                    <h3>{form::optimizations_heading(&settings.read_untracked())}</h3>
+                    {why_disabled("The paper has no such optimizations. Choose another preset to use them.")}
+                    {fields(form::OPTIMIZATIONS)}
+                </div>
+                <div class="part">
+                    <h3>"Timing and network"</h3>
+                    {fields(form::TIMING)}
+                </div>
+                {children()}
+                <div class="part submenus">{Submenu::ALL.map(|submenu| submenus.opener(submenu))}</div>
+                <div class="part">
+                    <button
+                        class="link"
+                        type="button"
+                        data-testid="settings-defaults"
+                        on:click=reset
+                    >
+                        "Restore the default settings"
+                    </button>
+                    <ActionMessage action=reset_action />
+                </div>
             </div>
-            <div class="part">{fields(|setting| TIMING.contains(&setting.name))}</div>
-            <div class="part">{fields(|setting| SNAPSHOTS.contains(&setting.name))}</div>
-            {children()}
-            <div class="part ends">
-                <button
-                    class="quiet disclose"
-                    type="button"
-                    data-testid="settings-more"
-                    aria-controls="settings-more"
-                    aria-expanded=move || has_more.get().to_string()
-                    on:click=toggle_more
-                >
-                    "Pre-vote, check quorum, more"
-                </button>
-                <button class="link" type="button" data-testid="settings-defaults" on:click=reset>
-                    "Defaults"
-                </button>
-            </div>
-            <div class="part" id="settings-more" hidden=move || !has_more.get()>
-                {fields(|setting| RULES.contains(&setting.name))}
-                {fields(|setting| !setting.values.choices().is_empty() && !RULES.contains(&setting.name))}
-                {fields(|setting| {
-                    setting.values.choices().is_empty() && ![TIMING, SNAPSHOTS].concat().contains(&setting.name)
-                })}
-                <h3>"In this browser"</h3>
-                <label class="check">
-                    <input
-                        type="checkbox"
-                        data-testid="settings-replays"
-                        checked=REPLAYS.is_on().unwrap_or(true)
-                        on:change=switch_replays
-                    />
-                    <span>"Open replays automatically in lessons"</span>
-                </label>
-                <ByAddress settings />
-            </div>
+            {submenus.page(Submenu::Snapshots, fields(form::SNAPSHOTS))}
+            {submenus
+                .page(
+                    Submenu::Pauses,
+                    view! {
+                        {why_disabled(
+                            "In the paper, a node neither delays elections nor steps down after a pause. Choose another preset to use these two settings.",
+                        )}
+                        {fields(form::PAUSES)}
+                    }
+                        .into_any(),
+                )}
+            {submenus
+                .page(
+                    Submenu::More,
+                    view! {
+                        <AutomaticReplays />
+                        <ByAddress settings />
+                    }
+                        .into_any(),
+                )}
         </fieldset>
     }
 }
@@ -142,7 +114,9 @@ fn Unequal(controls: Controls) -> impl IntoView {
     };
     view! {
         <Show when=is_measuring>
-            <p class="part hint">"The measurement sets its own conditions. A change here ends it."</p>
+            <p class="part hint">
+                "A measurement is running, and may use other settings than these. Changing a setting ends the measurement."
+            </p>
         </Show>
         <Show when=move || !controls.differences.read().nodes.is_empty()>
             <div class="part" data-testid="settings-differ">
@@ -156,24 +130,49 @@ fn Unequal(controls: Controls) -> impl IntoView {
     }
 }
 
-/// Settings that don't change while a page is open, with their names in the URL.
+/// The switch for a preference of this browser. Unlike the other settings, it applies to all clusters.
+#[component]
+fn AutomaticReplays() -> impl IntoView {
+    let action = ActionStatus::keeping();
+    let is_on = RwSignal::new(REPLAYS.is_on().unwrap_or(true));
+    let toggle = Callback::new(move |()| {
+        let wanted = !is_on.get_untracked();
+        if REPLAYS.switch(wanted) {
+            is_on.set(wanted);
+        } else {
+            action.refuse("The browser cannot store this choice.");
+        }
+    });
+    view! {
+        <Switch
+            label="Open replays automatically"
+            hook="settings-replays"
+            about="Lessons replay a write or an election step by step, without being asked. This applies to all clusters in this browser."
+            is_on
+            toggle
+            action
+        />
+    }
+}
+
+/// Settings that don't change while a page is open, with their parameters.
 #[component]
 fn ByAddress(settings: RwSignal<Settings>) -> impl IntoView {
-    let fixed = ALL.iter().filter(|it| !it.is_live && it.name != "cluster");
+    let fixed = ALL
+        .iter()
+        .filter(|setting| !setting.is_live && setting.name != "cluster");
     view! {
-        <h3 id="by-address">"Only in the page's address"</h3>
+        <h3 id="by-address">"To change these, edit the page's URL"</h3>
         <dl aria-labelledby="by-address" data-testid="settings-by-address">
             {fixed
                 .map(|setting| {
                     view! {
                         <div class="setting">
-                            <dt translate="no">
-                                <code>{setting.name}</code>
-                            </dt>
-                            <dd class="data" translate="no">
-                                {move || settings.with(|s| setting.get(s))}
+                            <dt>{labels::label(setting)}</dt>
+                            <dd translate="no">
+                                <code>{move || format!("{}={}", setting.name, setting.get(&settings.read()))}</code>
                             </dd>
-                            <dd>{setting.description}</dd>
+                            <dd>{labels::explanation(setting, &settings.read_untracked(), 0)}</dd>
                         </div>
                     }
                 })

@@ -1,0 +1,251 @@
+//! What the page calls each setting, and how it explains it. Parameters such as `catchup_entries=0` belong in URLs only.
+
+use super::{Unit, form, format};
+use crate::text::figures::{count, grouped};
+use model::settings::{Behaviour, Revive, Setting, Settings};
+
+/// The name of each setting in the URL, its label, and its explanation.
+const TABLE: [(&str, &str, &str); 19] = [
+    (
+        "cluster",
+        "Cluster name",
+        "Tabs that open the same name share one cluster.",
+    ),
+    (
+        "nodes",
+        "Number of nodes",
+        "Applies only when a new cluster is created.",
+    ),
+    (
+        "archive",
+        "Archive",
+        "A new cluster keeps a shared copy of its committed log, so that new nodes can continue if all disks are lost.",
+    ),
+    (
+        "durability",
+        "Durability",
+        "With strict, a write counts once it is flushed to disk. With relaxed, it counts earlier, so a power cut can undo it.",
+    ),
+    ("rules", "Preset", ""),
+    (
+        "pre_vote",
+        "Pre-vote",
+        "A node checks that it could win before it starts an election.",
+    ),
+    (
+        "check_quorum",
+        "Check quorum",
+        "A leader steps down when a majority stops answering. Without it, a cut-off leader keeps acting as one.",
+    ),
+    (
+        "succession",
+        "Instant failover",
+        "A follower is told that its leader crashed, so nobody waits for the election timeout.",
+    ),
+    (
+        "salvage",
+        "Read a crashed leader's disk",
+        "A follower recovers the entries that the leader had stored but not yet sent.",
+    ),
+    // The explanations of these two depend on their values.
+    ("revive", "Restart crashed nodes", ""),
+    ("tick_ms", "Election timeout", ""),
+    (
+        "link_delay_ms",
+        "One-way delay",
+        "Added to Raft messages between nodes.",
+    ),
+    (
+        "link_loss_pct",
+        "Message loss",
+        "The share of Raft messages that are lost.",
+    ),
+    (
+        "snapshot_entries",
+        "Take a snapshot after",
+        "A node takes a snapshot when it has applied more entries than this since its last one. With many keys, the default grows up to 50,000.",
+    ),
+    (
+        "snapshot_bytes",
+        "Also take a snapshot after",
+        "A node takes its snapshot earlier if the new entries are larger than this in total.",
+    ),
+    (
+        "catchup_entries",
+        "Keep for slow followers",
+        "After a snapshot, the log keeps up to this many older entries. A follower that is further behind gets the whole snapshot.",
+    ),
+    (
+        "sit_out_ticks",
+        "Delay elections after a pause of",
+        "After a pause this long, a follower waits another election timeout for its leader's messages before it starts an election.",
+    ),
+    (
+        "step_down_ticks",
+        "Step down after a pause of",
+        "After a pause this long, a leader becomes a follower before it does anything else.",
+    ),
+    (
+        "reopen_ticks",
+        "Restart after a freeze of",
+        "A node that the browser froze for this long, for example while the computer slept, restarts from its disk. Pausing a node yourself doesn't count.",
+    ),
+];
+
+fn row(setting: &Setting) -> (&'static str, &'static str) {
+    let found = TABLE.iter().find(|(name, ..)| *name == setting.name);
+    found.map_or((setting.name, ""), |(_, label, explanation)| {
+        (*label, *explanation)
+    })
+}
+
+pub fn label(setting: &Setting) -> &'static str {
+    row(setting).0
+}
+
+/// Says what a setting does in a cluster with these settings and this many voters.
+pub fn explanation(setting: &Setting, settings: &Settings, voters: usize) -> String {
+    match setting.name {
+        "tick_ms" => format!(
+            "A follower that hears no leader for a random {} to {} ms starts an election. Heartbeats go out every {} ms.",
+            grouped(settings.timeout_ms()),
+            grouped(2 * settings.timeout_ms()),
+            grouped(settings.tick_ms)
+        ),
+        "revive" if settings.revives(voters) => {
+            "A tab restarts a crashed node at once, from its disk.".to_owned()
+        }
+        "revive" if settings.revival() == Revive::Auto => format!(
+            "This cluster has {}, so a crashed node stays down until you restart it.",
+            count(voters as u64, "voting node", "voting nodes")
+        ),
+        "revive" => "A crashed node stays down until you restart it.".to_owned(),
+        _ => row(setting).1.to_owned(),
+    }
+}
+
+/// The label of a value in a list. `choice` is the value as in the URL.
+pub fn choice_label<'a>(setting: &Setting, choice: &'a str) -> &'a str {
+    match (setting.name, choice) {
+        ("revive", "auto") => "With 2 nodes",
+        ("revive", "all") => "Always",
+        ("revive", "manual") => "Never",
+        ("rules", "paper") => Behaviour::Paper.label(),
+        _ => choice,
+    }
+}
+
+/// A setting with the value in force, as part of a list: "without pre-vote", or "keep for slow followers: 0 entries".
+pub fn phrase(setting: &Setting, settings: &Settings) -> String {
+    let label = label(setting).to_lowercase();
+    let value = match form::is_on(setting, settings) {
+        // This label is no noun, so it can't follow "with".
+        Some(is_on) if setting.name == "salvage" => if is_on { "on" } else { "off" }.to_owned(),
+        Some(true) => return format!("with {label}"),
+        Some(false) => return format!("without {label}"),
+        None if setting.name == "cluster" => settings.cluster.clone(),
+        None if setting.name == "nodes" => format(setting, settings),
+        None if setting.values.choices().is_empty() => {
+            let unit = Unit::of(setting, settings).word();
+            format!("{} {unit}", format(setting, settings))
+        }
+        None => choice_label(setting, &form::choice(setting, settings)).to_lowercase(),
+    };
+    format!("{label}: {value}")
+}
+
+/// Lists URL parameters by their labels. One that this build doesn't know stays as it is.
+pub fn parameters(parameters: &[(String, String)]) -> String {
+    let (settings, _) = Settings::from_parameters(parameters.iter().cloned());
+    let describe = |(name, value): &(String, String)| match Setting::named(name) {
+        Some(setting) if setting.set(&mut settings.clone(), value).is_ok() => {
+            phrase(setting, &settings)
+        }
+        _ => format!("{name}={value}"),
+    };
+    Vec::from_iter(parameters.iter().map(describe)).join(", ")
+}
+
+/// The preset that these settings are, or else the closest one: "The paper, changed".
+pub fn preset(settings: &Settings) -> String {
+    match settings.behaviour() {
+        Some(preset) => preset.label().to_owned(),
+        None => format!("{}, changed", settings.closest_behaviour().label()),
+    }
+}
+
+pub fn preset_explanation(preset: Behaviour) -> &'static str {
+    match preset {
+        Behaviour::Paper => {
+            "Only the rules of the Raft paper. By default, its elections are slow enough to watch."
+        }
+        Behaviour::Servers => {
+            "Raft with etcd's extensions. Followers notice a crash only by their election timeout."
+        }
+        Behaviour::Tabs => {
+            "Raft with etcd's extensions, and optimizations that servers can't have."
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::settings::ALL;
+    use model::settings::address::Address;
+
+    #[test]
+    fn each_setting_has_a_label_and_the_manual_gives_it() {
+        let manual = include_str!("../../../../docs/parameters.md");
+        for setting in &ALL {
+            let beginning = format!("| `{}` |", setting.name);
+            let row = manual.lines().find(|line| line.starts_with(&beginning));
+            let label = format!("*{}*", label(setting));
+            assert!(row.unwrap().contains(&label), "{beginning} lacks {label}");
+            let is_explained = !explanation(setting, &Settings::default(), 3).is_empty();
+            assert!(is_explained || setting.name == "rules", "{label}");
+        }
+    }
+
+    #[test]
+    fn lessons_use_the_same_labels() {
+        let script = include_str!("../../../../www/experiments/needs.js");
+        for setting in Setting::live().filter(|setting| setting.name != "rules") {
+            let beginning = format!("  {}: \"", setting.key());
+            let line = script.lines().find(|line| line.starts_with(&beginning));
+            let wanted = format!("{beginning}{}\",", label(setting));
+            assert!(line.is_none_or(|line| line == wanted), "{wanted}");
+        }
+        assert!(script.contains("  preVote: \"Pre-vote\","));
+    }
+
+    #[test]
+    fn parameters_are_shown_by_their_labels() {
+        let given = [
+            ("catchup_entries", "0"),
+            ("tick_ms", "100"),
+            ("pre_vote", "off"),
+            ("salvage", "off"),
+            ("revive", "all"),
+            ("newer", "1"),
+        ];
+        assert_eq!(
+            parameters(&given.map(|(name, value)| (name.to_owned(), value.to_owned()))),
+            "keep for slow followers: 0 entries, election timeout: 1,000 ms, without pre-vote, \
+             read a crashed leader's disk: off, restart crashed nodes: always, newer=1"
+        );
+    }
+
+    #[test]
+    fn a_changed_preset_names_its_base() {
+        for (query, wanted) in [
+            ("?", "Browser tabs"),
+            ("?salvage=off", "Browser tabs, changed"),
+            ("?rules=paper&pre_vote=on", "The paper, changed"),
+            ("?rules=paper&salvage=off", "The paper"),
+            ("?engine=sim&check_quorum=off", "Ordinary servers, changed"),
+        ] {
+            assert_eq!(preset(&Address::read(query).settings().0), wanted);
+        }
+    }
+}
