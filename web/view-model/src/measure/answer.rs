@@ -1,27 +1,29 @@
-//! Computes the answer of a run from its trials.
+//! Computes the answer of a comparison from its trials.
 
 use super::figure::{self, Figure};
 use super::rank_test::p_value;
 use super::words;
 use crate::text::figures::{grouped, seconds};
-use model::experiments::fault::Fault;
+use model::experiments::fault::{Fault, Who};
 use model::experiments::measure::plan::Question;
 use model::experiments::measure::row::Row;
 
 /// How often an answer may claim a difference that isn't there. Its comparisons share this (Bonferroni's correction).
 const ERROR_RATE: f64 = 0.05;
-const UNCLEAR: &str = "The trials can't tell these two apart.";
-const TOO_FEW: &str = "Too few trials count to compare these two.";
+const SIGNIFICANT: &str = "The difference is statistically significant.";
+const UNCLEAR: &str = "The difference is not statistically significant.";
+const TOO_FEW: &str = "More trials are needed to tell a difference from chance.";
 
 #[derive(Debug, Default)]
 pub struct Answer {
-    pub sentences: Vec<String>,
+    /// The page shows each on a line of its own.
+    pub lines: Vec<String>,
     /// Whether it calls any two rows different.
     pub has_difference: bool,
 }
 
 impl Answer {
-    /// `earlier` are the rows of all older runs, newest first.
+    /// `earlier` are the rows of all older comparisons, newest first.
     pub fn new(rows: &[Row], earlier: &[Row]) -> Self {
         let mut answer = Self::default();
         let counted = Vec::from_iter(rows.iter().filter(|row| row.counted().next().is_some()));
@@ -32,14 +34,14 @@ impl Answer {
                 let why = words::subjects(rows)
                     .flat_map(|row| &row.trials)
                     .find_map(|trial| trial.discarded);
-                answer.sentences.extend(
-                    why.map(|why| format!("No trial counts, because {}.", words::discarded(why))),
-                );
+                answer.lines.extend(why.map(|why| {
+                    format!("No trial was counted, because {}.", words::discarded(why))
+                }));
             }
             (Some(question), _) => {
                 if answer.question(question, &counted).is_none() {
                     answer.say(
-                        "Not all rows of this question were measured, so there is no answer."
+                        "Some rows of this question were not measured, so there is no answer."
                             .to_owned(),
                     );
                 }
@@ -63,7 +65,7 @@ impl Answer {
             }
         }
 
-        answer.sentences.extend(
+        answer.lines.extend(
             rows.iter()
                 .filter_map(|row| row.conditions.settings().0.slow_links(row.conditions.nodes))
                 .map(|links| links.sentence())
@@ -74,7 +76,7 @@ impl Answer {
 
     fn say(&mut self, mut sentence: String) {
         sentence[..1].make_ascii_uppercase();
-        self.sentences.push(sentence);
+        self.lines.push(sentence);
     }
 
     fn differ(&mut self, figure: Figure, [a, b]: [&Row; 2], comparisons: u32) -> bool {
@@ -84,7 +86,7 @@ impl Answer {
         differ
     }
 
-    /// `sentence` gets the figures of both rows.
+    /// Adds one line about two rows. `sentence` gets the figures of both.
     fn compare(
         &mut self,
         pair: [&Row; 2],
@@ -92,10 +94,11 @@ impl Answer {
         sentence: impl Fn([String; 2]) -> String,
     ) {
         let figure = Figure::of(pair[0]);
-        self.say(sentence(amounts(pair, figure)));
+        let mut line = sentence(amounts(pair, figure));
         if !self.differ(figure, pair, comparisons) {
-            self.say(unclear(pair, comparisons));
+            line = format!("{line} {}", unclear(pair, comparisons));
         }
+        self.say(line);
     }
 
     /// The places are those of [`Question::plan`].
@@ -107,7 +110,7 @@ impl Answer {
                 let fault = words::noun(at(1)?.failure);
                 self.compare(pair(1, 2)?, 1, |[tabs, servers]| {
                     format!(
-                        "{fault} stopped writes {tabs} in tabs, and {servers} on ordinary servers."
+                        "in browser tabs, {fault} stopped writes {tabs}. On ordinary servers, writes stopped {servers}."
                     )
                 });
             }
@@ -115,17 +118,20 @@ impl Answer {
             Question::Timeout => {
                 for (pair, place) in [
                     (pair(3, 4)?, "on ordinary servers"),
-                    (pair(1, 2)?, "in tabs"),
+                    (pair(1, 2)?, "in browser tabs"),
                 ] {
-                    self.compare(pair, 2, |[short, long]| format!("{place}, a crash stopped writes {short}, and {long} with twice the timeout."));
+                    self.compare(pair, 2, |[short, long]| format!("{place}, a crash stopped writes {short}. With twice the election timeout, writes stopped {long}."));
                 }
             }
             Question::SlowDisk => {
                 for pair in [pair(0, 1)?, pair(0, 2)?] {
-                    let who = pair[1].failure.who.name();
+                    let who = match pair[1].failure.who {
+                        Who::Leader => "the leader",
+                        Who::Follower => "one follower",
+                    };
                     self.compare(pair, 2, |[sound, slow]| {
                         format!(
-                            "a write took {slow} with a {who}'s slow disk, and {sound} without."
+                            "with a slow disk on {who}, a typical write took {slow}. With normal disks, it took {sound}."
                         )
                     });
                 }
@@ -133,19 +139,18 @@ impl Answer {
             Question::Loss => {
                 for pair in [pair(0, 1)?, pair(0, 2)?] {
                     let percent = pair[1].conditions.loss_pct;
-                    self.compare(pair, 2, |[sound, lossy]| format!("the slowest writes (p99) took {lossy} with {percent} % loss, and {sound} without."));
+                    self.compare(pair, 2, |[sound, lossy]| format!("with {percent} % of messages lost, the slowest writes (p99) took {lossy}. With no loss, they took {sound}."));
                 }
             }
             Question::Rules => {
                 for pair in [pair(0, 1)?, pair(2, 3)?, pair(4, 5)?] {
-                    let fault = if pair[0].failure.fault == Fault::Cut {
-                        "a cut-off follower that returns"
-                    } else {
-                        words::noun(pair[0].failure)
+                    let fault = match pair[0].failure.fault {
+                        Fault::Cut => "a cut-off follower returns".to_owned(),
+                        _ => words::title(pair[0]),
                     };
                     self.compare(pair, 3, |[both, neither]| {
                         format!(
-                            "{fault} stopped writes {both} with both rules, and {neither} without."
+                            "{fault}: with pre-vote and check quorum, writes stopped {both}. Without them, writes stopped {neither}."
                         )
                     });
                 }
@@ -173,17 +178,17 @@ impl Answer {
         );
         if tied.is_empty() {
             self.say(format!(
-                "on ordinary servers, {first}, which is worst. Next, {second}."
+                "on ordinary servers, {first}. That is the worst failure. In second place, {second}."
             ));
         } else {
             self.say(format!(
-                "on ordinary servers, {first}. The trials can't tell that apart from {}.",
+                "on ordinary servers, {first}. That is the longest downtime, but not significantly longer than with {}.",
                 tied.join(" or ")
             ));
         }
     }
 
-    /// One row, beside the most similar one of an earlier run.
+    /// One row, beside the most similar one of an earlier comparison.
     fn single(&mut self, row: &Row, earlier: &[Row]) {
         let figure = Figure::of(row);
         let similar = most_similar(row, earlier);
@@ -194,33 +199,36 @@ impl Answer {
             few_trials(row, figure)
         ));
         if let Some((old, contrast)) = similar {
-            let verb = if figure.is_latency() {
-                "took"
+            let subject = if figure.is_latency() {
+                subject(figure)
             } else {
-                "stopped"
+                "writes stopped"
             };
             self.say(format!(
-                "in an earlier run ({}), they {verb} {then}{}.",
+                "in an earlier comparison ({}), {subject} {then}{}.",
                 contrast.join(", "),
                 few_trials(old, figure)
             ));
             if self.differ(figure, [row, old], 1) {
-                self.say("the difference is more than chance.".to_owned());
+                self.say(SIGNIFICANT.to_owned());
             }
             // Two trials without recovery end a row, and are too few for the test.
             else if [row, old].iter().all(|row| figure.of_row(row).is_finite()) {
-                self.say(unclear([row, old], 1));
+                self.say(unclear([row, old], 1).to_owned());
             }
         }
         let unrecovered = row.counted().filter(|trial| trial.until_repaired).count();
         if unrecovered > 0 && row.median_wait_ms.is_some() {
-            self.say(format!("in {unrecovered} of {} trials of this run, writes stopped for as long as the fault lasted.", row.counted().count()));
+            self.say(format!(
+                "in {unrecovered} of {} trials, writes didn't resume until the fault was repaired.",
+                row.counted().count()
+            ));
         }
         let after = figure::wait_after_repair(row)
             .filter(|ms| 2.0 * ms >= row.conditions.timeout_ms as f64 && figure == Figure::Wait);
-        self.sentences.extend(after.map(|ms| {
+        self.lines.extend(after.map(|ms| {
             format!(
-                "After this run's repairs, writes stopped for {}.",
+                "After the fault was repaired, writes stopped for {}.",
                 seconds(ms)
             )
         }));
@@ -228,7 +236,7 @@ impl Answer {
 }
 
 /// Says whether any result of so many trials could have shown a difference.
-fn unclear([a, b]: [&Row; 2], comparisons: u32) -> String {
+fn unclear([a, b]: [&Row; 2], comparisons: u32) -> &'static str {
     let ranks = Vec::from_iter((0..a.counted().chain(b.counted()).count()).map(|rank| rank as f64));
     let (lower, upper) = ranks.split_at(a.counted().count());
     let least = p_value(lower, upper);
@@ -237,14 +245,13 @@ fn unclear([a, b]: [&Row; 2], comparisons: u32) -> String {
     } else {
         TOO_FEW
     }
-    .to_owned()
 }
 
 /// Marks a figure that rests on one or two trials.
 fn few_trials(row: &Row, figure: Figure) -> &'static str {
     match (row.counted().count(), figure.of_row(row).is_finite()) {
-        (1, true) => " (only one trial counts)",
-        (2, true) => " (only two trials count)",
+        (1, true) => " (based on only one trial)",
+        (2, true) => " (based on only two trials)",
         _ => "",
     }
 }
@@ -271,7 +278,7 @@ fn subject(figure: Figure) -> &'static str {
     match figure {
         Figure::Wait => "writes stopped",
         Figure::AnyWait => "during the fault or after its repair, writes stopped",
-        Figure::P50 => "writes typically took",
+        Figure::P50 => "a typical write took",
         Figure::P99 => "the slowest writes (p99) took",
     }
 }
@@ -281,12 +288,12 @@ fn amount(row: &Row, figure: Figure) -> String {
     let ms = figure.of_row(row);
     match (figure.is_latency(), ms.is_finite()) {
         (true, true) => format!("{} ms", grouped(ms.round() as u64)),
-        (true, false) => "longer than their timeout".to_owned(),
+        (true, false) => "longer than the client's timeout".to_owned(),
         (false, true) => format!("for {}", seconds(ms)),
         (false, false) if row.counted().any(|trial| trial.outlasted_repair) => {
-            "even beyond the repair".to_owned()
+            "even after the fault was repaired".to_owned()
         }
-        (false, false) => "until the repair".to_owned(),
+        (false, false) => "until the fault was repaired".to_owned(),
     }
 }
 

@@ -1,4 +1,4 @@
-//! The figure that a run was asked for.
+//! The figure that a comparison was asked for.
 
 use model::experiments::fault::Fault;
 use model::experiments::measure::plan::Question;

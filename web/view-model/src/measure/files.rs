@@ -1,4 +1,4 @@
-//! Runs as files for a report.
+//! Comparisons as files for a report.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,10 @@ use model::experiments::fault::Fault;
 use model::experiments::measure::row::{Election, Outcome, Row};
 use model::settings::Behaviour;
 
-const METHOD: &str = "tabraft started a write every 20 ms. A trial's wait is the longest time in which a write waited and none was acknowledged.";
+const METHOD: &str = "tabraft started a write every 20 ms. A trial's wait, or downtime, is the longest time in which a write waited and none was acknowledged.";
+/// The [`HEADS`] of a Markdown table. Scripts may read them, so they keep their released names.
+const MARKDOWN_HEADS: &str =
+    "median wait | after repair | elections per trial | latency p50 / p99 | lost writes";
 
 fn rows(groups: &[Group]) -> impl Iterator<Item = &Row> {
     groups.iter().flat_map(|group| &group.rows)
@@ -119,11 +122,9 @@ fn columns(number: usize, row: &Row, place: usize, trial: &Outcome) -> Vec<(&'st
 pub fn markdown(groups: &[Group]) -> String {
     let mut text = String::new();
     for group in groups {
-        text += &format!("## {}\n\n{}\n\n", group.title, group.answer);
-        text += &format!(
-            "| fault | conditions | {} | failed writes | each trial |\n",
-            HEADS.join(" | ")
-        );
+        text += &format!("## {}\n\n{}\n\n", group.title, group.answer.join("\n\n"));
+        text +=
+            &format!("| fault | conditions | {MARKDOWN_HEADS} | failed writes | each trial |\n");
         text += &format!("|---|---|{}---|\n", "--:|".repeat(HEADS.len() + 1));
         for (row, line) in group.rows.iter().zip(Table::new(group).lines) {
             let trials = Vec::from_iter(row.trials.iter().map(words::trial_wait)).join(", ");
@@ -143,7 +144,7 @@ pub fn markdown(groups: &[Group]) -> String {
 const LINE: f64 = 38.0;
 const PLOT: f64 = 260.0;
 /// Where each figure ends, from the end of the plot.
-const COLUMNS: [f64; HEADS.len()] = [110.0, 200.0, 320.0, 460.0, 540.0];
+const COLUMNS: [f64; HEADS.len()] = [130.0, 280.0, 400.0, 560.0, 640.0];
 /// The width of a letter of the details, in wide fonts.
 const LETTER: f64 = 6.6;
 /// How many letters of an answer fit in a line.
@@ -266,7 +267,7 @@ pub fn svg(groups: &[Group]) -> String {
             r#"font-size="16" font-weight="bold""#,
             &group.title,
         ));
-        for line in wrap(&group.answer) {
+        for line in group.answer.iter().flat_map(|line| wrap(line)) {
             height += 20.0;
             parts.push(text(16.0, height, "", &line));
         }
@@ -324,11 +325,9 @@ fn files_have_each_trial_and_claim_no_unread_write() {
         |place| Vec::from_iter(text.lines().map(|line| line.split(',').nth(place).unwrap()));
     assert_eq!(column(4), ["wait_ms", "700", "900", "", ""]);
     assert_eq!(column(26)[4], "\"cluster -A1\"");
-    assert!(
-        markdown(&Group::all(&rows)).contains(
-            "| 0.90 s | – | – | – | ? | 0 | 0.70 s, 0.90 s, until repaired, not counted |"
-        )
-    );
+    assert!(markdown(&Group::all(&rows)).contains(
+        "| 0.90 s | – | – | – | unknown | 0 | 0.70 s, 0.90 s, until repaired, not counted |"
+    ));
     rows[0].checked = 40;
     assert!(markdown(&Group::all(&rows)).contains("| – | 0 | 0 |"));
     assert_eq!(svg(&Group::all(&rows)).matches("<circle").count(), 3);

@@ -1,4 +1,4 @@
-//! One run: its title, its answer and its rows.
+//! One comparison: its title, its answer and its rows.
 
 use super::answer::Answer;
 use super::words;
@@ -11,12 +11,13 @@ pub struct Group {
     pub title: String,
     /// The conditions that all its rows have.
     pub conditions: Vec<String>,
-    pub answer: String,
+    /// The lines of its answer.
+    pub answer: Vec<String>,
     pub rows: Vec<Row>,
 }
 
 impl Group {
-    /// `rows` are those of the newest run first.
+    /// `rows` are those of the newest comparison first.
     pub fn all(mut rows: &[Row]) -> Vec<Self> {
         let runs = rows.chunk_by(|a, b| a.started_ms == b.started_ms);
         runs.map(|own| {
@@ -30,18 +31,18 @@ impl Group {
         let last = &rows[rows.len() - 1];
         let title = match last.question {
             Some(question) => words::question(question, last.failure.fault).to_owned(),
-            None if last.by_hand => "Failures by hand".to_owned(),
+            None if last.by_hand => "Failures that you caused".to_owned(),
             None if words::subjects(rows).count() > 1 => "A comparison".to_owned(),
             None => words::title(last),
         };
         let conditions = words::common_conditions(rows);
-        let mut sentences = Answer::new(rows, earlier).sentences;
-        sentences.extend(shortfall(rows));
+        let mut answer = Answer::new(rows, earlier).lines;
+        answer.extend(shortfall(rows));
         Self {
             id: last.started_ms,
             title,
             conditions,
-            answer: sentences.join(" "),
+            answer,
             rows: rows.to_vec(),
         }
     }
@@ -62,12 +63,14 @@ fn shortfall(rows: &[Row]) -> Option<String> {
     );
     let why = match row.ended {
         // It runs in another cluster, or its tab has ended.
-        None => return Some(format!("The run is unfinished, at {trials}.")),
+        None => return Some(format!("This comparison is unfinished. It has {trials}.")),
         Some(Ending::Stopped) => "it was stopped",
         Some(Ending::SettingChanged) => "a setting was changed",
-        Some(Ending::Unrecovered) => "writes did not recover",
+        Some(Ending::Unrecovered) => "writes did not resume",
         Some(Ending::LostWrite) => "a write was lost",
-        Some(Ending::Failed) => "the cluster was no longer fit for a trial",
+        Some(Ending::Failed) => "the cluster wasn't ready for another trial",
     };
-    Some(format!("The run ended after {trials}, because {why}."))
+    Some(format!(
+        "This comparison ended after {trials}, because {why}."
+    ))
 }

@@ -1,4 +1,4 @@
-//! What *Measure* shows. A run is a [`group`]: its `answer`, the [`table`] of its rows, and the [`files`] that are made of it.
+//! What *Measure* shows. A comparison is a [`group`]: its `answer`, the [`table`] of its rows, and the [`files`] that are made of it.
 //! An answer compares one `figure` of its rows with a `rank_test`. [`words`] names faults and conditions.
 //! [`repairs`] says which faults a measurement repairs first.
 

@@ -1,4 +1,4 @@
-//! The table of a run's rows, as the page and the files show it.
+//! The table of a comparison's rows, as the page and the files show it.
 
 use super::figure::{self, Figure};
 use super::group::Group;
@@ -7,10 +7,10 @@ use crate::text::figures::{count, grouped, seconds};
 use model::experiments::measure::row::{Row, RowId};
 
 pub const HEADS: [&str; 5] = [
-    "median wait",
-    "after repair",
+    "median downtime",
+    "downtime after repair",
     "elections per trial",
-    "latency p50 / p99",
+    "write latency p50 / p99",
     "lost writes",
 ];
 const WAIT: usize = 0;
@@ -93,13 +93,13 @@ impl Table {
             }
         };
         let dot = match figure {
-            Figure::Wait => "longest wait during the fault",
-            Figure::AnyWait => "longest wait, also after the repair",
+            Figure::Wait => "downtime",
+            Figure::AnyWait => "downtime, during or after the fault",
             Figure::P50 => "median latency",
             Figure::P99 => "p99 latency",
         };
         Self {
-            caption: format!("A dot is one trial's {dot}."),
+            caption: format!("Each dot is one trial's {dot}."),
             ticks: (0..=(longest / step) as u32)
                 .map(|count| f64::from(count) * step)
                 .map(|ms| (x(ms), label(ms)))
@@ -145,13 +145,13 @@ fn line(row: &Row, common: &[String], figure: Figure, x: impl Fn(f64) -> f64) ->
             grouped(p99.round() as u64)
         )
     });
-    let lost = is_intact.map_or("?".to_owned(), |_| grouped(row.missing.len() as u64));
+    let lost = is_intact.map_or("unknown".to_owned(), |_| grouped(row.missing.len() as u64));
     let (mut details, uncounted) = (words::details(row, common), row.trials.len() - counted);
     details.extend(
         (row.failed > 0).then(|| format!("{} failed", count(row.failed, "write", "writes"))),
     );
     details.extend(
-        (uncounted > 0).then(|| format!("{uncounted} of {} not counted", row.trials.len())),
+        (uncounted > 0).then(|| format!("{uncounted} of {} trials not counted", row.trials.len())),
     );
     Line {
         id: row.id(),

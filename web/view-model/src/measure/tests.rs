@@ -94,11 +94,12 @@ fn rows_of_one_distribution_are_rarely_called_different() {
 #[test]
 fn each_question_has_enough_trials_to_tell_rows_apart() {
     for question in Question::ALL {
-        let answer =
-            |wait: fn(usize) -> Option<u64>| Group::all(&ask(question, wait)).remove(0).answer;
+        let answer = |wait: fn(usize) -> Option<u64>| {
+            Group::all(&ask(question, wait)).remove(0).answer.join(" ")
+        };
         let (apart, alike) = (answer(|place| Some(200 << place)), answer(|_| Some(200)));
         assert!(
-            !apart.contains("can't tell") && alike.contains("can't tell"),
+            !apart.contains("significant") && alike.contains("significant"),
             "{apart} {alike}"
         );
     }
@@ -111,22 +112,39 @@ fn a_run_has_its_question_its_answer_and_its_figure() {
     assert!(group.title.starts_with("What does a leader's crash cost"));
     assert_eq!(
         group.answer,
-        "A crash stopped writes for 0.03 s in tabs, and for 0.67 s on ordinary servers."
+        [
+            "In browser tabs, a crash stopped writes for 0.03 s. On ordinary servers, writes stopped for 0.67 s."
+        ]
     );
-    assert!(
-        Group::all(&rows[..2])[0]
-            .answer
-            .ends_with("there is no answer.")
-    );
+    assert!(Group::all(&rows[..2])[0].answer[0].ends_with("there is no answer."));
     let asked =
         |question| HEADS[Table::new(&Group::all(&ask(question, |_| Some(9)))[0]).lines[1].asked];
     assert_eq!(
         [Question::Worst, Question::Loss, Question::SlowDisk].map(asked),
-        ["median wait", "latency p50 / p99", "latency p50 / p99"]
+        [
+            "median downtime",
+            "write latency p50 / p99",
+            "write latency p50 / p99"
+        ]
     );
     assert_eq!(
         Group::all(&ask(Question::Worst, |_| Some(9)))[0].conditions[1],
         "ordinary servers"
+    );
+}
+
+#[test]
+fn the_question_about_rules_has_a_line_for_each_fault() {
+    let rows = ask(Question::Rules, |place| {
+        [Some(20), Some(20), Some(20), Some(900), Some(800), None][place]
+    });
+    assert_eq!(
+        Group::all(&rows)[0].answer,
+        [
+            "Leader loses one link: with pre-vote and check quorum, writes stopped for 20 ms. Without them, writes stopped for 20 ms. The difference is not statistically significant.",
+            "A cut-off follower returns: with pre-vote and check quorum, writes stopped for 0.02 s. Without them, writes stopped for 0.90 s.",
+            "Leader can't receive: with pre-vote and check quorum, writes stopped for 0.80 s. Without them, writes stopped until the fault was repaired.",
+        ]
     );
 }
 
@@ -139,11 +157,15 @@ fn a_row_names_only_what_differs_from_its_behaviour() {
     };
     assert_eq!(
         named("?succession=off&salvage=off&revive=manual&check_quorum=off&pre_vote=on"),
-        "3 nodes, ordinary servers, no check quorum, timeout 0.5–1 s"
+        "3 nodes, ordinary servers, without check quorum, election timeout 0.5–1 s"
     );
     assert_eq!(
         named("?rules=paper&pre_vote=on&link_delay_ms=5"),
-        "3 nodes, the paper, with pre-vote, timeout 2–4 s, 5 ms link delay"
+        "3 nodes, the paper, with pre-vote, election timeout 2–4 s, 5 ms one-way delay"
+    );
+    assert_eq!(
+        named("?catchup_entries=0&tick_ms=100"),
+        "3 nodes, browser tabs, keep for slow followers: 0 entries, election timeout 1–2 s"
     );
 }
 
@@ -157,11 +179,11 @@ fn a_run_is_compared_with_the_most_similar_earlier_one() {
     ]
     .concat();
     assert_eq!(
-        Answer::new(&five, &earlier).sentences,
+        Answer::new(&five, &earlier).lines,
         [
             "Writes stopped for 40 ms.",
-            "In an earlier run (3 nodes), they stopped for 30 ms.",
-            "The difference is more than chance."
+            "In an earlier comparison (3 nodes), writes stopped for 30 ms.",
+            "The difference is statistically significant."
         ]
     );
 }
@@ -173,11 +195,11 @@ fn a_run_says_why_writes_did_not_recover_and_why_it_is_short() {
     let group = Group::all(&rows).remove(0);
     assert_eq!(Table::new(&group).lines[0].figures[0], "no recovery");
     for part in [
-        "even beyond the repair",
+        "even after the fault was repaired",
         "A round trip takes 100 ms",
-        "after 2 of 10 trials, because writes did not recover",
+        "after 2 of 10 trials, because writes did not resume",
     ] {
-        assert!(group.answer.contains(part), "{}", group.answer);
+        assert!(group.answer.concat().contains(part), "{:?}", group.answer);
     }
 }
 
@@ -196,7 +218,7 @@ fn a_follower_is_compared_by_the_cost_of_its_return() {
     };
     let answer = Answer::new(&returning("?pre_vote=off", 900), &returning("?", 10));
     assert!(
-        answer.has_difference && answer.sentences[0].ends_with("for 0.90 s."),
+        answer.has_difference && answer.lines[0].ends_with("for 0.90 s."),
         "{answer:?}"
     );
 }
@@ -207,7 +229,7 @@ fn too_few_trials_are_no_tie() {
         &crashes(2, "?", |_| Some(600)),
         &crashes(4, "?tick_ms=99", |_| Some(1_200)),
     );
-    assert!(answer.sentences[2].starts_with("Too few trials"));
+    assert!(answer.lines[2].starts_with("More trials are needed"));
 }
 
 #[test]
@@ -216,6 +238,6 @@ fn a_figure_of_one_or_two_trials_says_so() {
         &crashes(2, "?", |_| Some(600)),
         &crashes(1, "?tick_ms=99", |_| Some(1_200)),
     );
-    assert!(answer.sentences[0].ends_with("0.60 s (only two trials count)."));
-    assert!(answer.sentences[1].ends_with("1.20 s (only one trial counts)."));
+    assert!(answer.lines[0].ends_with("0.60 s (based on only two trials)."));
+    assert!(answer.lines[1].ends_with("1.20 s (based on only one trial)."));
 }

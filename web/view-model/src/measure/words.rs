@@ -1,21 +1,25 @@
 //! The words for faults, conditions and trials.
 
+use crate::settings::form::{PAUSES, TIMING};
+use crate::settings::labels;
 use crate::text::figures::{count, grouped, seconds};
 use model::experiments::fault::{Failure, Fault, Who};
 use model::experiments::measure::plan::Question;
-use model::experiments::measure::row::{Discarded, Outcome, Row};
+use model::experiments::measure::row::{Discarded, Election, Outcome, Row};
 use model::experiments::measure::trace::Period;
-use model::settings::{Behaviour, Settings};
+use model::settings::{ALL, Behaviour, Setting, Settings};
 
 pub const UNTIL_REPAIRED: &str = "until repaired";
 pub const NO_RECOVERY: &str = "no recovery";
+/// Explains the columns of a table.
+pub const LEGEND: &str = "Downtime is the longest time in which writes were waiting and none was acknowledged. p50 is the median latency, and p99 the 99th percentile.";
 
 /// Follows "The leader".
 pub fn verb(fault: Fault) -> &'static str {
     match fault {
         Fault::None => "doesn't fail",
         Fault::Crash => "crashes",
-        Fault::Stop => "is stopped",
+        Fault::Stop => "shuts down",
         Fault::Pause => "is paused",
         Fault::Cut => "is cut off",
         Fault::Deaf => "can't receive",
@@ -31,9 +35,9 @@ pub fn noun(failure: Failure) -> &'static str {
     match failure.fault {
         Fault::None => "no fault",
         Fault::Crash => "a crash",
-        Fault::Stop => "an orderly stop",
+        Fault::Stop => "a clean shutdown",
         Fault::Pause => "a pause",
-        Fault::Cut => "being cut off",
+        Fault::Cut => "a cut-off leader",
         Fault::Deaf => "a leader that can't receive",
         Fault::Link => "a broken link",
         Fault::SlowDisk => "a slow disk",
@@ -45,15 +49,15 @@ pub fn noun(failure: Failure) -> &'static str {
 /// What a fault does, for the form.
 pub fn meaning(fault: Fault) -> &'static str {
     match fault {
-        Fault::None => "Shows what writes cost without a fault.",
-        Fault::Crash => "It ends at once, and loses its memory.",
-        Fault::Stop => "A stop is orderly: a leader hands over first.",
-        Fault::Pause => "It freezes, and keeps its memory.",
-        Fault::Cut => "All its links lose every message.",
-        Fault::Deaf => "Its own messages still arrive.",
-        Fault::Link => "The link between the leader and one follower.",
-        Fault::SlowDisk => "Each disk write begins late.",
-        Fault::HungDisk => "No disk write finishes.",
+        Fault::None => "Shows how long writes take without a fault.",
+        Fault::Crash => "The node ends at once, and loses its memory.",
+        Fault::Stop => "The node ends cleanly, like a planned restart.",
+        Fault::Pause => "The node freezes, and keeps its memory.",
+        Fault::Cut => "All Raft messages to and from the node are lost.",
+        Fault::Deaf => "The node can still send, but hears nothing.",
+        Fault::Link => "The leader and one follower lose contact.",
+        Fault::SlowDisk => "Each of the node's disk writes is delayed.",
+        Fault::HungDisk => "None of the node's disk writes finishes.",
         Fault::ClosedTab => "Each failure that you cause is a trial.",
     }
 }
@@ -67,20 +71,17 @@ pub fn about(ms: f64) -> String {
     }
 }
 
-/// The rows of a run, without the one that only shows the machine's noise beside them.
+/// The rows of a comparison, without the one that only shows the machine's noise beside them.
 pub fn subjects(rows: &[Row]) -> impl Iterator<Item = &Row> {
     rows.iter().skip(usize::from(
         rows.len() > 1 && rows[0].failure.fault == Fault::None,
     ))
 }
 
-/// Labels the time for which a node has a fault.
+/// Labels the time for which a node has a fault. It follows the node's name, if there is one.
 pub fn state(
     &Period {
-        node,
-        fault,
-        loss_pct,
-        ..
+        fault, loss_pct, ..
     }: &Period,
 ) -> String {
     let state = match fault {
@@ -94,7 +95,7 @@ pub fn state(
         Fault::SlowDisk => "slow disk",
         Fault::HungDisk => "hung disk",
     };
-    format!("node {node} {state}")
+    state.to_owned()
 }
 
 pub fn title(row: &Row) -> String {
@@ -138,47 +139,33 @@ type Part = (String, bool);
 /// The same conditions for every row, in the same order.
 fn parts(row: &Row) -> Vec<Part> {
     let (of, (settings, rest)) = (&row.conditions, row.conditions.settings());
-    let like = |behaviour| {
-        let usual = Settings::default();
-        usual
-            .changed(&usual.change_only_behaviour(behaviour))
-            .unwrap_or(usual)
-    };
-    let unusual = |behaviour| {
-        Vec::from_iter(
-            setting_words(&settings)
-                .zip(setting_words(&like(behaviour)))
-                .filter(|(own, usual)| own != usual)
-                .map(|(own, _)| own),
-        )
-    };
-    let candidates = [Behaviour::Tabs, Behaviour::Servers, Behaviour::Paper]
-        .into_iter()
-        .filter(|behaviour| settings.is_paper == (*behaviour == Behaviour::Paper));
-    let behaviour = candidates
-        .min_by_key(|behaviour| unusual(*behaviour).len())
-        .unwrap_or(Behaviour::Tabs);
-    let (unusual, timeout) = (unusual(behaviour), of.timeout_ms as f64 / 1_000.0);
+    let behaviour = settings.closest_behaviour();
+    let defaults = Settings::default();
+    let preset = defaults
+        .changed(&defaults.change_only_behaviour(behaviour))
+        .unwrap_or(defaults);
+    let timeout = of.timeout_ms as f64 / 1_000.0;
     let either =
         |is_so: bool, yes: &str, no: &str| (if is_so { yes } else { no }.to_owned(), is_so);
     let mut parts = vec![
         (count(of.nodes as u64, "node", "nodes"), true),
         (behaviour.label().to_lowercase(), true),
     ];
-    parts.extend(setting_words(&settings).map(|words| {
-        let is_named = unusual.contains(&words);
-        (words, is_named)
+    let with_preset = setting_words(&settings).zip(setting_words(&preset));
+    parts.extend(with_preset.map(|(own, usual)| {
+        let is_named = own != usual;
+        (own, is_named)
     }));
     parts.extend([
-        (format!("timeout {timeout}–{} s", 2.0 * timeout), true),
         (
-            format!("{} ms link delay", of.link_delay_ms),
+            format!("election timeout {timeout}–{} s", 2.0 * timeout),
+            true,
+        ),
+        (
+            format!("{} ms one-way delay", of.link_delay_ms),
             of.link_delay_ms > 0.0,
         ),
-        (
-            format!("{} % of messages lost", of.loss_pct),
-            of.loss_pct > 0.0,
-        ),
+        (format!("{} % message loss", of.loss_pct), of.loss_pct > 0.0),
         (
             format!("{} ms disk delay", grouped(row.failure.delay_ms)),
             row.failure.delay_ms > 0,
@@ -187,7 +174,7 @@ fn parts(row: &Row) -> Vec<Part> {
             format!("in {}", count(row.tabs as u64, "tab", "tabs")),
             row.tabs > 1,
         ),
-        either(row.by_hand, "by hand", "caused by the page"),
+        either(row.by_hand, "caused by you", "caused automatically"),
         either(!rest.is_empty(), &rest.join(", "), "nothing else unusual"),
     ]);
     parts
@@ -195,20 +182,18 @@ fn parts(row: &Row) -> Vec<Part> {
 
 /// The settings that have no part of their own.
 fn setting_words(settings: &Settings) -> impl Iterator<Item = String> {
-    let (rules, live) = (settings.rules(), settings.live());
-    let switch = |is_on, name: &str| format!("{} {name}", if is_on { "with" } else { "no" });
-    settings.values().filter_map(move |(name, value)| {
-        Some(match name {
-            "cluster" | "nodes" | "tick_ms" | "rules" | "link_delay_ms" | "link_loss_pct" => {
-                return None;
-            }
-            "pre_vote" => switch(rules.pre_vote, "pre-vote"),
-            "check_quorum" => switch(rules.check_quorum, "check quorum"),
-            "succession" => switch(live.succession, name),
-            "salvage" => switch(live.salvage, name),
-            "archive" => switch(settings.archive, name),
-            _ => format!("{name}={value}"),
-        })
+    let has_part = |name| ["cluster", "nodes", "rules"].contains(&name) || TIMING.contains(&name);
+    let others = ALL.iter().filter(move |setting| !has_part(setting.name));
+    // Times are counted in ticks, so they would differ from the preset's whenever the election timeout does.
+    let is_default_time = |setting: &Setting| {
+        PAUSES.contains(&setting.name) && setting.get(settings) == setting.get(&Settings::default())
+    };
+    others.map(move |setting| {
+        if is_default_time(setting) {
+            format!("{}: default", labels::label(setting).to_lowercase())
+        } else {
+            labels::phrase(setting, settings)
+        }
     })
 }
 
@@ -240,24 +225,24 @@ pub fn contrast(row: &Row, other: &Row) -> Vec<String> {
         .collect()
 }
 
-/// What sets a row apart from the `common` conditions of its run.
+/// What sets a row apart from the `common` conditions of its comparison.
 pub fn details(row: &Row, common: &[String]) -> Vec<String> {
     let (of, mut parts) = (&row.conditions, conditions(row));
     parts.retain(|part| !common.contains(part));
     let notes = [
         (
             row.question == Some(Question::Rules) && of.behaviour.is_some(),
-            "with both rules",
+            "with pre-vote and check quorum",
         ),
         (
             row.failure.fault == Fault::None
                 && of.link_delay_ms + of.loss_pct == 0.0
                 && of.other.is_empty(),
-            "this machine's noise",
+            "this machine's normal delays",
         ),
         (
             row.counted().any(|trial| trial.revived),
-            "restarted by the page",
+            "restarted automatically",
         ),
     ];
     parts.extend(
@@ -295,7 +280,7 @@ pub fn trial(place: usize, trial: &Outcome) -> String {
     let after = trial
         .wait_after_repair_ms
         .filter(|ms| trial.discarded.is_none() && trial.wait_ms.is_some_and(|during| *ms > during));
-    let after = after.map(|ms| format!(", then {}", seconds(ms as f64)));
+    let after = after.map(|ms| format!(", and {} after the repair", seconds(ms as f64)));
     format!(
         "Trial {}: {}{}",
         place + 1,
@@ -306,15 +291,27 @@ pub fn trial(place: usize, trial: &Outcome) -> String {
 
 /// What a trial's figures don't say.
 pub fn trial_note(trial: &Outcome) -> Option<String> {
-    Some(match (trial.discarded, trial.election) {
-(Some(why), _) => format!("It doesn't count, because {}.", discarded(why)),
-_ if trial.outlasted_repair => "Writes did not flow again, not even after the repair.".to_owned(),
-_ if trial.until_repaired => "Writes did not flow again while the fault lasted.".to_owned(),
-(_, Some(election)) if Some(election.wait_ms()) == trial.wait_ms => return None,
-(_, Some(election)) if Some(election.wait_ms()) > trial.wait_ms => "This election came after the repair.".to_owned(),
-(_, Some(_)) => "The longest wait came at another moment than this election.".to_owned(),
-(_, None) => "This is the longest time in which writes waited and none was saved. The page saw no election then.".to_owned(),
-})
+    if let Some(why) = trial.discarded {
+        return Some(format!(
+            "This trial is not counted, because {}.",
+            discarded(why)
+        ));
+    }
+    let election_ms = trial.election.map(Election::wait_ms);
+    let note = if trial.outlasted_repair {
+        "Writes didn't resume, not even after the fault was repaired."
+    } else if trial.until_repaired {
+        "Writes didn't resume until the fault was repaired."
+    } else if election_ms.is_none() {
+        "No new leader was seen in this trial."
+    } else if election_ms == trial.wait_ms {
+        return None;
+    } else if election_ms > trial.wait_ms {
+        "This election came after the fault was repaired."
+    } else {
+        "This election didn't cause the trial's downtime, which came at another moment."
+    };
+    Some(note.to_owned())
 }
 
 /// What doesn't carry over from a row to real servers.
@@ -333,11 +330,11 @@ pub fn caveats(row: &Row) -> impl Iterator<Item = &'static str> + use<> {
                     row.conditions.behaviour,
                     Some(Behaviour::Tabs | Behaviour::Servers)
                 ),
-            "Browser tabs are told of a crash. “Ordinary servers” are the same nodes without that help, so they wait for a timeout.",
+            "“Browser tabs” are told of a crash at once. “Ordinary servers” are the same nodes, but wait for their election timeout.",
         ),
         (
             row.trials.iter().any(|trial| trial.election.is_some()),
-            "This client learns of a new leader at once. Real clients add their own timeouts.",
+            "This page's client learns of a new leader at once. Real clients also wait for their own timeouts.",
         ),
         (
             row.conditions.loss_pct > 0.0,
@@ -345,7 +342,7 @@ pub fn caveats(row: &Row) -> impl Iterator<Item = &'static str> + use<> {
         ),
         (
             matches!(row.failure.fault, Fault::SlowDisk | Fault::HungDisk),
-            "Disk rows are tabraft's own: its leader answers only after its own flush, and hands over after four election timeouts.",
+            "Disk results are specific to tabraft: its leader waits for its own disk, and passes on the lead after four election timeouts.",
         ),
     ];
     all.into_iter()
@@ -362,13 +359,13 @@ pub fn summary(rows: &[Row]) -> String {
     );
     let verdict = match rows.iter().find_map(|row| row.missing.first()) {
         _ if trials == 0 => return "No trial was finished.".to_owned(),
-        Some(key) => format!("The acknowledged write “{key}” is lost."),
+        Some(key) => format!("The acknowledged write “{key}” was lost."),
         None if checked < all => format!(
-            "Only {} of {} acknowledged writes could be read back.",
+            "Only {} of {} acknowledged writes could be checked for loss.",
             grouped(checked),
             grouped(all)
         ),
-        None => format!("All {} acknowledged writes were read back.", grouped(all)),
+        None => format!("None of the {} acknowledged writes was lost.", grouped(all)),
     };
     let noise = trials
         - subjects(rows)

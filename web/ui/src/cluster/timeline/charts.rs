@@ -6,7 +6,7 @@ use crate::widgets::time::time_of_day;
 use view_model::text::figures::{duration_in_short, grouped};
 use view_model::timeline::charts::view_box;
 use view_model::timeline::dots::{self, Dots};
-use view_model::timeline::faults::Band;
+use view_model::timeline::faults::{Band, label_lines};
 use view_model::timeline::picture::Picture;
 
 /// Beyond this position, in percent of the width, a time on the axis wouldn't fit.
@@ -89,7 +89,8 @@ pub fn Bands(bands: Memo<Vec<Band>>) -> impl IntoView {
                 style:width=percent(band.width)
                 style=("--level", band.level.to_string())
             >
-                <span>{band.label}<b>{band.wait}</b></span>
+                <span>{band.node.map(|id| view! { <i>{format!("node {id} ")}</i> })}{band.label}</span>
+                {band.wait.map(|wait| view! { <b><i>"downtime "</i>{wait}</b> })}
             </p>
         }
     };
@@ -113,6 +114,7 @@ pub fn WriteDots(dots: RwSignal<Option<Dots>>) -> impl IntoView {
         <div
             class="write-dots"
             data-testid="write-dots"
+            style=("--label-lines", move || label_lines(&bands.read()).max(2).to_string())
             role="img"
             aria-label="A dot for each write. The table below has the figures."
         >

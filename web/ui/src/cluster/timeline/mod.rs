@@ -169,7 +169,7 @@ pub fn Timeline(player: Player, time: View, dots: RwSignal<Option<Dots>>) -> imp
                     {move || if has_dots.get() { "Each write's latency" } else { "This page's writes" }}
                 </h3>
                 <span class="count" hidden=move || !has_dots.get()>
-                    "last 15 s of trials"
+                    "one dot per write, last 15 s"
                 </span>
                 <div class="zooms" role="group" aria-label="Visible time span">
                     <button
@@ -202,7 +202,11 @@ pub fn Timeline(player: Player, time: View, dots: RwSignal<Option<Dots>>) -> imp
             <Show when=move || has_dots.get()>
                 <WriteDots dots />
             </Show>
-            <div class="plot" hidden=has_dots>
+            <div
+                class="plot"
+                hidden=has_dots
+                style=("--label-lines", move || faults::label_lines(&bands.read()).max(1).to_string())
+            >
                 <Bands bands />
                 <Charts picture />
                 <Times picture />

@@ -1,4 +1,4 @@
-//! All runs, each with its answer. The newest is open, and older ones are folded.
+//! All comparisons, each with its answer. The newest is open, and older ones are folded.
 
 use leptos::prelude::*;
 
@@ -50,11 +50,11 @@ pub fn Results(measuring: Measuring) -> impl IntoView {
                 "No trials yet. Press Start, or choose a question."
             </p>
             <For each=move || Vec::from_iter(groups.read().iter().map(|group| group.id)) key=|id| *id let:id>
-                <Run id groups measuring delete />
+                <Comparison id groups measuring delete />
             </For>
             <div class="all-runs" hidden=is_empty>
                 <Show when=move || groups.read().get(1).is_some()>
-                    <Save label="Save all" hook="save-all" groups />
+                    <Save label="Save all results as" hook="save-all" groups />
                 </Show>
                 <button
                     class="quiet"
@@ -63,17 +63,17 @@ pub fn Results(measuring: Measuring) -> impl IntoView {
                     class:idle=runs
                     on:click=move |_| is_asking.set(true)
                 >
-                    "Clear…"
+                    "Delete all results…"
                 </button>
             </div>
             <Show when=move || is_asking.get()>
-                <Question text="Delete all rows?".to_owned() verb="Delete" hook="rows" answer />
+                <Question text="Delete all results of measurements?".to_owned() verb="Delete" hook="rows" answer />
             </Show>
         </div>
     }
 }
 
-/// Scrolls to the newest run when it begins. On a phone, the form returns above it when it ends.
+/// Scrolls to the newest comparison when it begins. On a phone, the form returns above it when it ends.
 fn keep_in_view(runs: Memo<bool>) {
     Effect::new(move |ran: Option<bool>| {
         if runs.get() {
@@ -92,7 +92,7 @@ fn keep_in_view(runs: Memo<bool>) {
 }
 
 #[component]
-fn Run(
+fn Comparison(
     id: u64,
     groups: Memo<Vec<Group>>,
     measuring: Measuring,
@@ -118,10 +118,10 @@ fn Run(
             .any(|activity| activity.id.0 == id)
     });
     // A rank test that is repeated after each trial would find differences too often.
-    let answer = move || {
+    let lines = move || {
         let group = group.read();
         if runs.get() && group.rows.iter().all(|row| !row.by_hand) {
-            "The answer comes after the last trial.".to_owned()
+            vec!["The answer comes after the last trial.".to_owned()]
         } else {
             group.answer.clone()
         }
@@ -142,10 +142,12 @@ fn Run(
                 </h3>
                 <span class="count">{move || group.read().conditions.join(", ")}</span>
             </div>
-            <p data-testid="group-answer">{answer}</p>
+            <div class="conclusion" data-testid="group-answer">
+                {move || lines().into_iter().map(|line| view! { <p>{line}</p> }).collect_view()}
+            </div>
             <Show when=move || is_open.get()>
                 <RowTable group runs delete>
-                    <Save label="Save" hook="save" groups=Memo::new(move |_| vec![group.get()]) />
+                    <Save label="Save as" hook="save" groups=Memo::new(move |_| vec![group.get()]) />
                 </RowTable>
             </Show>
         </article>
@@ -167,7 +169,7 @@ fn Save(label: &'static str, hook: &'static str, groups: Memo<Vec<Group>>) -> im
                 <button
                     type="button"
                     data-testid=format!("{hook}-{extension}")
-                    aria-label=format!("{label}: {name}")
+                    aria-label=format!("{label} {name}")
                     on:click=once_per_click(press)
                 >
                     {name}

@@ -1,4 +1,4 @@
-//! The rows of one run, with a dot for each trial.
+//! The rows of one comparison, with a dot for each trial.
 
 use leptos::ev;
 use leptos::prelude::*;

@@ -69,6 +69,7 @@ pub fn TrialDetails(
         let own = words::trial_note(&row.trials[place]);
         Some(
             own.into_iter()
+                .chain([words::LEGEND.to_owned()])
                 .chain(words::caveats(&row).map(str::to_owned))
                 .map(|note| view! { <p class="hint">{note}</p> })
                 .collect_view(),
@@ -77,7 +78,7 @@ pub fn TrialDetails(
     view! {
         <div class="trial" data-testid="trial" hidden=move || selected.read().is_none()>
             <div class="head">
-                <h3>{move || if election.get().is_some() { "Where the time went" } else { "The selected trial" }}</h3>
+                <h3>{move || if election.get().is_some() { "Failover time, step by step" } else { "The selected trial" }}</h3>
                 // A screen reader would jump to this list whenever a new trial changes it.
                 <Show when=move || !runs.get() fallback=move || view! { <span>{current}</span> }>
                     <select aria-label="Trial of the selected row" data-testid="trial-choice" on:change=choose>
@@ -93,7 +94,7 @@ pub fn TrialDetails(
                         _ = untrack(victory_ms).map(|won_ms| replay.send(ReplayInput::OpenElection(won_ms)));
                     }
                 >
-                    "Replay it"
+                    "Replay this election"
                 </button>
                 {children()}
             </div>
@@ -105,9 +106,12 @@ pub fn TrialDetails(
 
 fn parts(election: Election) -> impl IntoView {
     let all = [
-        (election.until_campaign_ms, "until a node campaigned"),
-        (election.election_ms, "election"),
-        (election.rest_ms, "until a write was saved"),
+        (
+            election.until_campaign_ms,
+            "until a node started an election",
+        ),
+        (election.election_ms, "for the election"),
+        (election.rest_ms, "until the next write was acknowledged"),
     ];
     view! {
         <p class="shares" aria-hidden="true">
