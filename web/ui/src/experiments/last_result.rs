@@ -12,6 +12,7 @@ use model::Event;
 use view_model::navigation::replays::ReplayInput;
 use view_model::navigation::result::{Installed, SideResult};
 use view_model::replay::failover::Failover;
+use view_model::replay::hung_disk;
 
 /// The record can move a point a little when a late report arrives.
 const NEAR_MS: f64 = 1_000.0;
@@ -41,6 +42,9 @@ fn FailoverResult(shown: Shown, failover: Failover, measuring: Measuring) -> imp
         Some(won_ms) => replay.send(ReplayInput::OpenElection(won_ms)),
         None => is_gone.set(true),
     };
+    let hung_disk = navigation
+        .player()
+        .live_history(|history| hung_disk::explanation(&failover, history));
     // If the fault isn't known, the button only opens the panel.
     let starts_measurement = shown.capabilities.disks && fault.is_some();
     let repair_notice = move || {
@@ -61,7 +65,7 @@ fn FailoverResult(shown: Shown, failover: Failover, measuring: Measuring) -> imp
                 " "
                 {words}
             </p>
-            <p class="hint">{failover.explanation()}</p>
+            <p class="hint">{hung_disk.is_none().then(|| failover.explanation())} {hung_disk.clone()}</p>
             <p class="buttons">
                 <button
                     type="button"
@@ -81,7 +85,7 @@ fn FailoverResult(shown: Shown, failover: Failover, measuring: Measuring) -> imp
                                 data-testid="failover-measure"
                                 on:click=move |_| measuring.repeat(fault)
                             >
-                                "Measure it"
+                                {if starts_measurement { "Measure it" } else { "Open Measure" }}
                             </button>
                         }
                     })}

@@ -61,6 +61,14 @@ impl Failover {
         Some(failover)
     }
 
+    /// The old leader, if it passed the lead to the winner.
+    pub fn transferred_by(&self) -> Option<u64> {
+        match self.cause? {
+            CampaignCause::Transfer(old) => Some(old),
+            _ => None,
+        }
+    }
+
     pub fn cause(&self) -> Option<String> {
         Some(match (&self.lost, self.cause) {
             (Some((id, how, _)), _) => match how {
