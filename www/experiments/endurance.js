@@ -9,16 +9,16 @@ const load = () => import(`./endurance_run.js${new URL(import.meta.url).search}`
 /** @type {Tabraft.Experiment} */
 export const endurance = {
   id: "endurance",
-  title: "Two nodes, a hundred deaths",
-  about: "The page writes while it kills the leader, the follower or both. Is an acknowledged write ever lost? This goes beyond the paper's rules.",
+  title: "Two nodes, a hundred crashes",
+  about: "The page writes while it crashes the leader, the follower or both. Is an acknowledged write ever lost? This goes beyond the paper's rules.",
   nodes: 2,
   real: true,
   portable: true,
   settings: /** @type {Partial<Tabraft.LiveSettings>} */ ({ ...PRODUCTION, revive: "auto", snapshotEntries: 250, catchupEntries: 50 }),
   steps: [
     {
-      title: "Write and kill",
-      page: "A tab restarts each dead node from its disk. That isn't part of Raft: it needs shared storage. Two ordinary servers stop when one fails. Only in a cluster with an archive does the page also wipe disks.",
+      title: "Write and crash",
+      page: "A tab restarts each crashed node from its disk. That isn't part of Raft: it needs shared storage. Two ordinary servers stop when one fails. Only in a cluster with an archive does the page also erase disks.",
       stoppable: true,
       goesOn: true,
       look: async (lab, notify, how) => (await load()).writeAndKill(endurance, lab, /** @type {Tabraft.Notify} */ (notify), /** @type {Tabraft.Stoppable} */ (how)),

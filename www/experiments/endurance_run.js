@@ -41,7 +41,7 @@ const KILL_WITHIN_MS = 10;
 const OVERDUE_MS = 4_000;
 
 /** "1 death", "1,000 deaths". @param {number} count @param {string} noun */
-const counted = (count, noun) => `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
+const counted = (count, noun) => `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : noun.endsWith("sh") ? "es" : "s"}`;
 
 /** The node that this tab was opened for. The tab starts it by itself. */
 const ownNode = () => Number(new URLSearchParams(location.search).get("host"));
@@ -147,7 +147,7 @@ class Run {
   async #show() {
     await this.#lab.keep();
     const seconds = Math.ceil((await ledger.pauseLeftMs()) / 1000);
-    const note = this.#state.problem ? "Waiting for the cluster." : seconds ? `Your turn: close a tab. Kills resume in ${seconds} s.` : "";
+    const note = this.#state.problem ? "Waiting for the cluster." : seconds ? `Your turn: close a tab. Crashes resume in ${seconds} s.` : "";
     const figures = await ledger.show("writing", note);
     this.#how.options.onProgress?.(figures);
   }
@@ -219,7 +219,7 @@ export const writeAndKill = async (experiment, lab, notify, how) => {
   if (!lab.state?.prefix) lab.state = await begin(how.options);
   return withBoard(lab, async () => {
     await new Run(experiment, lab, notify, how).run();
-    return `The run ended after ${counted(lab.state.deaths, "death")}.`;
+    return `The run ended after ${counted(lab.state.deaths, "crash")}.`;
   });
 };
 
@@ -246,10 +246,10 @@ export const outcome = ({ state, figures }) => {
     holds: !missing.length,
     figures,
   };
-  const waits = medianWaitMs === null ? "" : ` The median wait was ${ms(medianWaitMs)}, and the longest measured one ${ms(longestWaitMs)}.`;
+  const waits = medianWaitMs === null ? "" : ` The median downtime was ${ms(medianWaitMs)}, and the longest measured one ${ms(longestWaitMs)}.`;
   const goesOn = {
-    theory: "Writes go on if a tab restarts dead nodes from shared storage.",
-    seen: state.problem ? `The run ended while it waited for the cluster: “${state.problem}”` : `They went on after ${counted(deaths.length, "death")}.${waits}`,
+    theory: "Writes go on if a tab restarts crashed nodes from shared storage.",
+    seen: state.problem ? `The run ended while it waited for the cluster: “${state.problem}”` : `They went on after ${counted(deaths.length, "crash")}.${waits}`,
     holds: !state.problem,
   };
   return deaths.length || state.problem ? [nothingLost, goesOn] : [nothingLost];

@@ -65,8 +65,8 @@ pub fn duration(ms: Option<u64>) -> String {
 pub fn describe(death: &Death, position: usize) -> String {
     let id = death.nodes.first().unwrap_or(&0);
     let who = match death.kind {
-        Kind::Leader => format!("leader {id}"),
-        Kind::Follower => format!("follower {id}"),
+        Kind::Leader => format!("node {id}, the leader"),
+        Kind::Follower => format!("node {id}, the follower"),
         Kind::Both => "both nodes".to_owned(),
     };
     let how = match death {
@@ -75,15 +75,17 @@ pub fn describe(death: &Death, position: usize) -> String {
             wiped: true,
             kind: Kind::Both,
             ..
-        } => ", disks wiped",
-        Death { wiped: true, .. } => ", disk wiped",
+        } => ", disks erased",
+        Death { wiped: true, .. } => ", disk erased",
         _ => "",
     };
-    let wait = death.wait_ms.map_or("Wait not measured".to_owned(), |ms| {
-        format!("Writes waited {}", duration(Some(ms)))
-    });
+    let wait = death
+        .wait_ms
+        .map_or("The downtime was not measured".to_owned(), |ms| {
+            format!("Downtime: {}", duration(Some(ms)))
+        });
     format!(
-        "Death {}: {who}{how}. {wait}.",
+        "Crash {}: {who}{how}. {wait}.",
         grouped(position as u64 + 1)
     )
 }

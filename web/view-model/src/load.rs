@@ -46,7 +46,7 @@ pub fn is_behind(figures: &Figures) -> bool {
 pub fn errors(figures: &Figures) -> String {
     let all = figures.errors.iter();
     let words: Vec<_> = all
-        .map(|(code, count)| format!("{} {code}", grouped(*count)))
+        .map(|(code, count)| format!("{} {}", grouped(*count), error_words(code)))
         .collect();
     if words.is_empty() {
         "none".to_owned()
@@ -55,10 +55,19 @@ pub fn errors(figures: &Figures) -> String {
     }
 }
 
-/// Sums up a run in a sentence.
+/// Says what happened to the operations that ended with this error code. It follows their number.
+fn error_words(code: &str) -> String {
+    match code {
+        "TIMEOUT" => "timed out".to_owned(),
+        "NO_LEADER" => "found no leader".to_owned(),
+        _ => format!("failed ({})", code.to_lowercase().replace('_', " ")),
+    }
+}
+
+/// Sums up a load in a sentence.
 pub fn sentence(figures: &Figures) -> String {
     let wanted = figures.wanted.map_or(String::new(), |rate| {
-        format!(" of {} wanted", grouped(rate as u64))
+        format!(" (target: {})", grouped(rate as u64))
     });
     let unknown = match figures.unknown {
         0 => String::new(),
@@ -66,7 +75,7 @@ pub fn sentence(figures: &Figures) -> String {
         n => format!(" The outcome of {} writes is unknown.", grouped(n)),
     };
     let latencies = latencies(figures.overall).map_or(String::new(), |[p50, p99]| {
-        format!(", median {p50}, p99 {p99}")
+        format!(", median latency {p50}, p99 {p99}")
     });
     format!(
         "{} acknowledged in {:.0} s: {} per second{wanted}{latencies}. Errors: {}.{unknown}",
@@ -115,7 +124,7 @@ mod tests {
         assert!(is_behind(&figures));
         assert_eq!(
             sentence(&figures),
-            "12,000 operations acknowledged in 10 s: 1,200 per second of 2,000 wanted, median 2.00 \
+            "12,000 operations acknowledged in 10 s: 1,200 per second (target: 2,000), median latency 2.00 \
              ms, p99 40.0 ms. Errors: none."
         );
         figures.wanted = None;
@@ -123,9 +132,9 @@ mod tests {
         figures.unknown = 2;
         assert!(!is_behind(&figures));
         let said = sentence(&figures);
-        assert!(
-            said.ends_with("Errors: 3 BUSY, 1,000 TIMEOUT. The outcome of 2 writes is unknown.")
-        );
+        assert!(said.ends_with(
+            "Errors: 3 failed (busy), 1,000 timed out. The outcome of 2 writes is unknown."
+        ));
     }
 
     #[test]

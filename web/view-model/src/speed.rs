@@ -27,7 +27,7 @@ pub fn rows(load: Load, figures: &Figures, name: &str) -> Vec<Row> {
         });
         let floor_ms = beside.floor.sum_ms();
         rows.push(Row {
-            what: "This browser's minimum for one write".to_owned(),
+            what: "Baseline: one write at a time, without Raft".to_owned(),
             per_second: 1e3 / floor_ms.max(f64::MIN_POSITIVE),
             p50_ms: floor_ms,
             p99_ms: None,
@@ -73,13 +73,15 @@ pub fn sentence(load: Load, figures: &Figures) -> String {
     let times = match load.kind {
         Kind::Put if beside.plain.ops_per_second > 0.0 => {
             let ratio = figures.ops_per_second / beside.plain.ops_per_second;
-            format!(" That is {ratio:.1} times IndexedDB alone, which keeps one copy.")
+            format!(
+                " That is {ratio:.1} times the rate of IndexedDB alone, which keeps only one copy."
+            )
         }
         _ => String::new(),
     };
     format!(
         "{ours}{times} In this browser, a message's round trip takes {} from the page to a worker \
-         and {} between workers. A strict transaction takes {} while three workers write.",
+         and {} between workers. A transaction that is flushed to disk takes {} while three workers write.",
         duration(beside.floor.round_trip_ms),
         duration(beside.floor.worker_round_trip_ms),
         duration(beside.floor.transaction_ms),
@@ -124,9 +126,9 @@ mod tests {
             },
         });
         let floor = "In this browser, a message's round trip takes 0.40 ms from the page to a \
-                     worker and 0.30 ms between workers. A strict transaction takes 0.90 ms while \
+                     worker and 0.30 ms between workers. A transaction that is flushed to disk takes 0.90 ms while \
                      three workers write.";
-        let times = "That is 12.5 times IndexedDB alone, which keeps one copy.";
+        let times = "That is 12.5 times the rate of IndexedDB alone, which keeps only one copy.";
         assert_eq!(sentence(load, &figures), format!("{ours} {times} {floor}"));
         let drawn = rows(load, &figures, "tabraft");
         assert_eq!(drawn.len(), 3);

@@ -1,4 +1,4 @@
-//! The board of the endurance run, in place of the logs and the diagram: its figures, a lane per node, a bar per wait.
+//! The board of the endurance run, in place of the logs and the diagram: its figures, a lane per node, a bar per downtime.
 
 use client::control::endurance::{Board, Stage};
 use client::experiments;
@@ -84,8 +84,8 @@ fn Panel(client: Client, board: Memo<Board>, lesson: RwSignal<Option<String>>) -
         }
     };
     let title = move || match board.read().figures.target {
-        100 => "Two nodes, a hundred deaths".to_owned(),
-        target => format!("Two nodes, {}", count(target as u64, "death", "deaths")),
+        100 => "Two nodes, a hundred crashes".to_owned(),
+        target => format!("Two nodes, {}", count(target as u64, "crash", "crashes")),
     };
     view! {
         <section class="endurance" data-testid="endurance" aria-labelledby="endurance-title">
@@ -125,9 +125,9 @@ fn totals(figures: &Figures) -> impl IntoView + use<> {
             .count() as u64
     };
     let noun = if figures.deaths.len() == 1 {
-        "death"
+        "crash"
     } else {
-        "deaths"
+        "crashes"
     };
     let (missing, look) = match (figures.missing.len() as u64, figures.checked) {
         (0, 0) => ("–".to_owned(), ""),
@@ -139,7 +139,7 @@ fn totals(figures: &Figures) -> impl IntoView + use<> {
             "deaths",
             grouped(deaths(|_| true)),
             format!(
-                "{noun}, {} hit both nodes",
+                "{noun} ({} of both nodes)",
                 grouped(deaths(|death| death.kind == Kind::Both))
             ),
             "",
@@ -153,19 +153,19 @@ fn totals(figures: &Figures) -> impl IntoView + use<> {
         (
             "missing",
             missing,
-            "missing when read back".to_owned(),
+            "acknowledged writes lost".to_owned(),
             look,
         ),
         (
             "median",
             duration(figures.median_wait_ms),
-            "median wait after a death".to_owned(),
+            "median downtime".to_owned(),
             "",
         ),
         (
             "longest",
             duration(figures.longest_wait_ms),
-            "longest wait".to_owned(),
+            "longest downtime".to_owned(),
             "",
         ),
     ]
@@ -223,13 +223,13 @@ fn Plot(board: Memo<Board>, has_archive: bool) -> impl IntoView {
                     position,
                 ))
             })
-            .unwrap_or("No death yet.".to_owned())
+            .unwrap_or("No crash yet.".to_owned())
     };
     let note = move || {
         let (shown, note) = (chart.get().shown, board.read().note.clone());
         let range = (Some(shown.len()) <= last()).then(|| {
             format!(
-                " Showing deaths {} to {}.",
+                " Showing crashes {} to {}.",
                 grouped(shown.start as u64 + 1),
                 grouped(shown.end as u64)
             )
@@ -254,7 +254,7 @@ fn Plot(board: Memo<Board>, has_archive: bool) -> impl IntoView {
                 {move || board.read().figures.nodes.iter().copied().enumerate().map(name).collect_view()}
                 <div>
                     <small>{move || duration(Some(chart.read().top_ms))}</small>
-                    "wait"
+                    "downtime"
                     <small>"0"</small>
                 </div>
             </div>
@@ -264,7 +264,7 @@ fn Plot(board: Memo<Board>, has_archive: bool) -> impl IntoView {
                 node_ref=plot
                 role="slider"
                 tabindex="0"
-                aria-label="Deaths"
+                aria-label="Crashes"
                 aria-valuemin="0"
                 aria-valuemax=move || last().map_or(0, |last| last + 1)
                 aria-valuenow=move || current().map_or(0, |position| position + 1)
@@ -290,11 +290,11 @@ fn Plot(board: Memo<Board>, has_archive: bool) -> impl IntoView {
             <ul>
                 <li>
                     <i class="killed"></i>
-                    "killed"
+                    "planned crash"
                 </li>
                 <li hidden=!has_archive>
                     <i class="killed wiped"></i>
-                    "wiped and restored"
+                    "disk erased and restored"
                 </li>
                 <li>
                     <i class="outside"></i>

@@ -85,7 +85,7 @@ pub fn Load(client: Client) -> impl IntoView {
     let start = move |event: SubmitEvent| {
         event.prevent_default();
         if runs.get_untracked() {
-            return action.refuse("A load runs. Stop it first.");
+            return action.refuse("A load is already running. Stop it first.");
         }
         let plan = match draft.plan() {
             Ok(plan) => plan,
@@ -95,7 +95,7 @@ pub fn Load(client: Client) -> impl IntoView {
         action.run(async move {
             cluster.load.start(plan).await?;
             figures.try_set(cluster.load.figures());
-            Ok("It runs until you stop it.".to_owned())
+            Ok("The load runs until you stop it.".to_owned())
         });
     };
     let stop = move |_| {
@@ -104,7 +104,7 @@ pub fn Load(client: Client) -> impl IntoView {
                 client.cluster().load.stop();
                 action.say("Stopping…".to_owned());
             }
-            false => action.say("No load runs.".to_owned()),
+            false => action.say("No load is running.".to_owned()),
         };
     };
     view! {
@@ -148,15 +148,16 @@ fn Fields(draft: Draft) -> impl IntoView {
     view! {
         <div class="choosers">
             {chooser("Operations per second", "load-rate", rates, draft.rate)}
-            {chooser("In flight", "load-in-flight", numbers(&IN_FLIGHT), draft.in_flight)}
-            {chooser("Keys", "load-keys", numbers(&KEYS), draft.keys)}
-            {chooser("Values", "load-size", sizes(&SIZES), draft.value_bytes)}
+            {chooser("Most requests at once", "load-in-flight", numbers(&IN_FLIGHT), draft.in_flight)}
+            {chooser("Number of keys", "load-keys", numbers(&KEYS), draft.keys)}
+            {chooser("Value size", "load-size", sizes(&SIZES), draft.value_bytes)}
         </div>
         <p class="hint about">
-            "Leaves keys under "<code translate="no">"load/…"</code> " and checks them for linearizability."
+            "Sends requests until you stop it, and checks that the answers are linearizable. Its keys stay under "
+            <code translate="no">"load/…"</code>
         </p>
         <fieldset class="choosers mix">
-            <legend>"Mix in percent"</legend>
+            <legend>"Share of each operation, in percent"</legend>
             {OperationKind::ALL
                 .into_iter()
                 .zip(draft.mix)
@@ -186,8 +187,8 @@ fn Live(figures: RwSignal<Option<Figures>>) -> impl IntoView {
     };
     let rate = of(|it| grouped(shown(it).per_second.round() as u64));
     let wanted = of(|it| match it.wanted {
-        Some(rate) => format!("of {} wanted", grouped(rate as u64)),
-        None => "as fast as possible".to_owned(),
+        Some(rate) => format!("(target: {})", grouped(rate as u64)),
+        None => "(as fast as possible)".to_owned(),
     });
     let behind = Memo::new(move |_| {
         figures.with(|it| it.as_ref().is_some_and(|it| it.running && is_behind(it)))
@@ -211,18 +212,18 @@ fn Live(figures: RwSignal<Option<Figures>>) -> impl IntoView {
                 </dd>
             </div>
             {fact(
-                "median",
+                "median latency",
                 "load-p50",
                 of(|it| latencies(shown(it)).map_or("–".to_owned(), |[p50, _]| p50)).into_any(),
             )}
-            {fact("p99", "load-p99", of(|it| latencies(shown(it)).map_or("–".to_owned(), |[_, p99]| p99)).into_any())}
-            {fact("in flight", "load-under-way", of(|it| grouped(it.in_flight)).into_any())}
+            {fact("p99 latency", "load-p99", of(|it| latencies(shown(it)).map_or("–".to_owned(), |[_, p99]| p99)).into_any())}
+            {fact("unanswered", "load-under-way", of(|it| grouped(it.in_flight)).into_any())}
             {fact("acknowledged", "load-done", of(|it| grouped(it.acknowledged)).into_any())}
             {fact("errors", "load-errors", of(errors).into_any())}
             {fact("outcome unknown", "load-unknown", of(|it| grouped(it.unknown)).into_any())}
         </dl>
         <p class="hint behind" hidden=move || !behind.get()>
-            "Too many requests are unanswered, so the load waits."
+            "Too many requests are unanswered, so the load stays below its target rate."
         </p>
     }
 }

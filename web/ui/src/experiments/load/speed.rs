@@ -59,9 +59,9 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
             <div class="head">
                 <h3 id="speed-title">"Speed test"</h3>
                 <div class="choosers">
-                    {chooser("What", "speed-kind", kinds, kind)}
-                    {chooser("In flight", "speed-in-flight", numbers(&OPS.map(|(many, _)| many)), in_flight)}
-                    {chooser("Values", "speed-size", sizes(&SIZES), size)}
+                    {chooser("Operation", "speed-kind", kinds, kind)}
+                    {chooser("Requests at once", "speed-in-flight", numbers(&OPS.map(|(many, _)| many)), in_flight)}
+                    {chooser("Value size", "speed-size", sizes(&SIZES), size)}
                     <button
                         type="button"
                         data-testid="measure"
@@ -101,7 +101,7 @@ fn Bars(load: Load, figures: Figures, name: &'static str) -> impl IntoView {
                         "Per second"
                     </th>
                     <th scope="col" class="figure">
-                        "Median"
+                        "Median latency"
                     </th>
                     <th scope="col" class="figure">
                         "p99"
