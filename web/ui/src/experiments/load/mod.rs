@@ -216,7 +216,11 @@ fn Live(figures: RwSignal<Option<Figures>>) -> impl IntoView {
                 "load-p50",
                 of(|it| latencies(shown(it)).map_or("–".to_owned(), |[p50, _]| p50)).into_any(),
             )}
-            {fact("p99 latency", "load-p99", of(|it| latencies(shown(it)).map_or("–".to_owned(), |[_, p99]| p99)).into_any())}
+            {fact(
+                "p99 latency",
+                "load-p99",
+                of(|it| latencies(shown(it)).map_or("–".to_owned(), |[_, p99]| p99)).into_any(),
+            )}
             {fact("unanswered", "load-under-way", of(|it| grouped(it.in_flight)).into_any())}
             {fact("acknowledged", "load-done", of(|it| grouped(it.acknowledged)).into_any())}
             {fact("errors", "load-errors", of(errors).into_any())}

@@ -78,7 +78,11 @@ pub fn TrialDetails(
     view! {
         <div class="trial" data-testid="trial" hidden=move || selected.read().is_none()>
             <div class="head">
-                <h3>{move || if election.get().is_some() { "Failover time, step by step" } else { "The selected trial" }}</h3>
+                <h3>
+                    {move || {
+                        if election.get().is_some() { "Failover time, step by step" } else { "The selected trial" }
+                    }}
+                </h3>
                 // A screen reader would jump to this list whenever a new trial changes it.
                 <Show when=move || !runs.get() fallback=move || view! { <span>{current}</span> }>
                     <select aria-label="Trial of the selected row" data-testid="trial-choice" on:change=choose>

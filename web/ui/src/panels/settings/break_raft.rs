@@ -51,7 +51,9 @@ pub fn BreakRaft(
         <section class="part" aria-labelledby="simulation-title">
             <h3 id="simulation-title">"Break Raft"</h3>
             <label>
-                <span>"Plant a bug in the nodes. This opens a simulation with random faults, a few steps before a safety check fails."</span>
+                <span>
+                    "Plant a bug in the nodes. This opens a simulation with random faults, a few steps before a safety check fails."
+                </span>
                 <select data-testid="break" on:change=plant>
                     <option value="" selected=move || bug.with(Option::is_none)>
                         "No bug"
