@@ -10,7 +10,7 @@ pub const COMPACT: &str = "Keep none and compact now";
 
 /// The name of [`SETTING`] in the form of settings.
 pub(super) fn setting_label() -> &'static str {
-    Setting::named(SETTING).map_or(SETTING, |setting| setting.label)
+    Setting::named(SETTING).map_or(SETTING, crate::settings::labels::label)
 }
 
 /// Explains why a log still has entries that its snapshot covers.
