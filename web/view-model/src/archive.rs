@@ -4,6 +4,7 @@ use model::archive::{ArchiveState, ArchiveStatus, RestoreStep};
 use model::recording::preview::Preview;
 use model::worker::inside::{DiskPage, Entry, SnapshotContent};
 
+use crate::logs::command::entry_text;
 use crate::map::strip::Strip;
 
 /// The room around the text of an entry.
@@ -66,7 +67,8 @@ pub fn last_entries(page: &DiskPage, letters: usize) -> (Vec<Option<&Entry>>, bo
     }
     let mut used = 0;
     let fitting = cells.iter().rev().take_while(|cell| {
-        used += CELL_LETTERS + cell.map_or("damaged".len(), |entry| entry.text.chars().count());
+        used +=
+            CELL_LETTERS + cell.map_or("damaged".len(), |entry| entry_text(entry).chars().count());
         used <= letters
     });
     let hidden = cells.len().saturating_sub(fitting.count().max(1));

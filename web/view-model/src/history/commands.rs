@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::text::invisible;
 use model::recording::command::{Command, CommandAt};
 use model::{NodeStatus, State, Status};
 
@@ -12,16 +11,6 @@ pub const COMMANDS_MAX: usize = 4_096;
 
 #[derive(Debug, Default)]
 pub struct KnownCommands(BTreeMap<(u64, u64), Command>);
-
-/// A command for a narrow cell: without the beginning of a key like `experiment/before`.
-pub fn cell_text(mut command: Command) -> String {
-    if let Command::Write { key, .. } = &mut command
-        && let Some(at) = key.trim_end_matches('/').rfind('/').filter(|at| *at > 2)
-    {
-        key.replace_range(..at, "…");
-    }
-    command.words(invisible::plain)
-}
 
 impl KnownCommands {
     pub fn add(&mut self, new: Vec<CommandAt>) {
@@ -65,33 +54,5 @@ impl KnownCommands {
             let first = missing.next()?;
             Some((node.id, first, missing.next_back().unwrap_or(first)))
         })
-    }
-}
-
-#[test]
-fn a_cell_leaves_out_the_path_of_a_key_and_shows_its_spaces() {
-    use model::recording::command::Write;
-    let put = |value: &str| Write::Put(value.to_owned());
-    let cas = Write::Cas {
-        expected: Some("some/9".to_owned()),
-        value: "1".to_owned(),
-    };
-    for (key, write, wanted) in [
-        ("experiment/x", put("a/b"), "…/x = a/b"),
-        ("a/b", put(""), "a/b = "),
-        ("a ", put(" "), "a␣ = ␣"),
-        ("if a = b/c", put("1"), "…/c = 1"),
-        (" a", Write::Delete, "delete ␣a"),
-        ("config/x", cas, "…/x = 1 if some/9"),
-    ] {
-        let (key, skipped) = (key.to_owned(), None);
-        assert_eq!(
-            cell_text(Command::Write {
-                key,
-                write,
-                skipped
-            }),
-            wanted
-        );
     }
 }

@@ -2,6 +2,7 @@
 
 pub mod bookkeeping;
 pub mod columns;
+pub mod command;
 pub mod entry;
 pub mod input;
 pub mod segments;

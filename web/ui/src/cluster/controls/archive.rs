@@ -6,6 +6,7 @@ use leptos::task::spawn_local;
 use model::archive::{ARCHIVE, ArchiveState};
 use model::worker::inside::{DiskPage, DiskQuery, PAIRS_MAX, RecordRow, SnapshotRow};
 use model::{ApiError, Place, Stored};
+use view_model::logs::command::entry_text;
 use view_model::text::figures::{bytes, count, grouped};
 
 use super::Controls;
@@ -250,7 +251,7 @@ fn record(row: &RecordRow) -> Vec<AnyView> {
         .chain(content.entries.iter().map(|entry| {
             line(
                 format!("index {}, term {}", grouped(entry.index), entry.term),
-                &entry.text,
+                &entry_text(entry),
             )
         }))
         .collect()
@@ -294,7 +295,7 @@ fn Destroy(controls: Controls, action: ActionStatus) -> impl IntoView {
         };
         let then = move || {
             if controls.needs_restore() {
-                "Saved writes that no node has are then lost for good."
+                "Committed writes that no node has are then lost for good."
             } else {
                 "When a leader notices, it fills the archive with a new snapshot."
             }

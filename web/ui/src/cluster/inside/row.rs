@@ -6,6 +6,7 @@ use crate::widgets::visible_text::data;
 use model::worker::inside::{Entry, Pair};
 use view_model::inside::row::{Cell, Row};
 use view_model::inside::source::Source;
+use view_model::logs::command::entry_text;
 use view_model::term_colours::TermColours;
 use view_model::text::bidi::isolated;
 use view_model::text::figures::{bytes, grouped};
@@ -76,7 +77,8 @@ fn cell(cell: Cell) -> AnyView {
     }
     about += &format!(", {state}: ");
     let entry = cell.entry.unwrap_or_default();
-    let title = about.clone() + &isolated(&entry.text);
+    let words = entry_text(&entry);
+    let title = about.clone() + &isolated(&words);
     let text = match entry {
         Entry {
             key: Some(key),
@@ -87,8 +89,8 @@ fn cell(cell: Cell) -> AnyView {
             <span>" = "{data(&value)}</span>
         }
         .into_any(),
-        Entry { text, .. } if text.is_empty() => "…".into_any(),
-        Entry { text, .. } => view! { <span>{data(&text)}</span> }.into_any(),
+        _ if words.is_empty() => "…".into_any(),
+        _ => view! { <span>{data(&words)}</span> }.into_any(),
     };
     view! {
         <b class=class style:grid-column=place data-index=index title=title>

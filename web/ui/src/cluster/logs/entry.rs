@@ -9,6 +9,7 @@ use crate::widgets::action::ActionMessage;
 use crate::widgets::input::on_escape;
 use crate::widgets::visible_text;
 use view_model::logs::bookkeeping::Bookkeeping;
+use view_model::logs::command::description;
 use view_model::logs::entry::{known, sentences};
 use view_model::text::figures::grouped;
 
@@ -44,7 +45,7 @@ pub fn Entry(shown: Shown, selection: EntrySelection) -> impl IntoView {
         let told = answers.get().unwrap_or_else(|| {
             shown.status(|status| {
                 known(status, index, |node| {
-                    Some(shown.command(node, index)?.to_string())
+                    Some(description(&shown.command(node, index)?))
                 })
             })
         });

@@ -138,7 +138,7 @@ pub fn Logs(
                 <ActionMessage action hook="logs-told" />
                 <Later>
                     <p class="hint" data-testid="logs-note" hidden=move || !shown.is_sampled()>
-                        "Busy: the rows are from different moments"
+                        "Under load, the rows show different moments"
                     </p>
                 </Later>
                 <div class="choosers" id=LOGS_DETAILS hidden=move || !details.get()>

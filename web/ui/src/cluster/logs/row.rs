@@ -11,8 +11,8 @@ use crate::state::shown::marked::Marked;
 use model::recording::command::Command;
 use model::recording::refusal::deciding_index;
 use model::{NodeStatus, Progress, State};
-use view_model::history::commands::cell_text;
 use view_model::logs::columns::{CELLS_MAX, Columns};
+use view_model::logs::command::{cell_text, description};
 use view_model::logs::segments::{
     Segment, SegmentKind, damage_words, known_words, segments, words,
 };
@@ -98,8 +98,8 @@ pub fn Row(
         let is_behind = (1..window.from).contains(&node.last_index);
         let words = match (is_behind, node.as_of.may_have_more) {
             _ if damage_words(&node).is_some() => return None,
-            (true, true) => format!("has up to {}, may have more", grouped(node.last_index)),
-            (true, false) => format!("has up to {}", grouped(node.last_index)),
+            (true, true) => format!("ends at {} or later", grouped(node.last_index)),
+            (true, false) => format!("ends at {}", grouped(node.last_index)),
             (false, true) => "may have more".to_owned(),
             (false, false) => return None,
         };
@@ -240,7 +240,7 @@ fn draw(
         "Term {term}, {title}{}",
         command.as_ref().map_or(String::new(), |it| format!(
             ": {}",
-            isolated(&it.to_string())
+            isolated(&description(it))
         ))
     );
     view! {
@@ -262,12 +262,11 @@ fn draw(
 
 /// The key is an element of its own, because it gives way before the value does.
 pub fn command_text(command: Command) -> impl IntoView {
-    let text = cell_text(command);
-    let (key, rest) = text.split_at(text.find(" = ").unwrap_or(0));
+    let (key, rest) = cell_text(&command);
     view! {
         <span class="command">
-            <span class="key">{isolated(key)}</span>
-            <span>{isolated(rest)}</span>
+            <span class="key">{isolated(&key)}</span>
+            <span>{isolated(&rest)}</span>
         </span>
     }
 }

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use model::archive::{ArchiveState, RestoreStatus, RestoreStep};
 use model::worker::inside::Entry;
 use view_model::archive::{STEPS, data_line, last_entries, remark, snapshot_line};
+use view_model::logs::command::entry_text;
 use view_model::map::client::archive_line;
 use view_model::map::ring::Ring;
 use view_model::text::bidi::isolated;
@@ -73,7 +74,7 @@ pub fn Archive(
                 translate="no"
                 title=format!("Entry {} of term {}", entry.index, entry.term)
             >
-                {data(&entry.text)}
+                {data(&entry_text(entry))}
             </b>
         }.into_any(),
         None => view! { <b class="log-entry bad">"damaged"</b> }.into_any(),
