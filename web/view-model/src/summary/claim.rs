@@ -174,7 +174,7 @@ impl Claim {
                 with_verb(ids, "is a candidate", "are candidates")
             ),
             Self::PreCandidates { ids } => {
-                with_verb(ids, "asks whether it", "ask whether they") + " could win."
+                are(ids, "looking for votes (pre-vote).")
             }
             Self::Absent { ids, why } => match why {
                 Absence::TabClosed => {
@@ -205,19 +205,19 @@ Absence::Failed(code) => format!(
                 let is = if *running == 1 { "is" } else { "are" };
                 format!("{running} of {voters} voters {is} running. Writes need {missing} more.")
             }
-            Self::MajorityLost { newest: Some(ARCHIVE) } => "New nodes can continue with what is left in it. Other saved writes are lost.".to_owned(),
+            Self::MajorityLost { newest: Some(ARCHIVE) } => "New nodes can continue with what is left in the archive. Other committed writes are lost.".to_owned(),
 Self::MajorityLost { newest: Some(id) } => format!(
-                "New nodes can continue with node {id}'s data. Saved writes that node {id} lacks are lost."
+                "New nodes can continue with node {id}'s data. Committed writes that node {id} lacks are lost."
             ),
             Self::MajorityLost { newest: None } => {
-                "New nodes can begin without the saved writes.".to_owned()
+                "New nodes can start empty. All committed writes are lost.".to_owned()
             }
             Self::Partitioned => "Links are cut, so no voter reaches a majority.".to_owned(),
             Self::LogsTooOld => {
-                "Links are cut. Each voter that reaches a majority has too old a log to win."
+                "Links are cut. The voters that reach a majority can't be elected, because their logs are out of date."
                     .to_owned()
             }
-            Self::CutOff { ids, .. } => are(ids, "cut off from it."),
+            Self::CutOff { ids, leader } => are(ids, &format!("cut off from node {leader}.")),
             Self::Spare(0) => "If another voter fails, writes stop.".to_owned(),
             Self::Spare(1) => "One more voter can fail.".to_owned(),
             Self::Spare(count) => format!("{count} more voters can fail."),
@@ -238,7 +238,7 @@ impl Observation {
     fn sentence(&self) -> String {
         match self {
             Self::Archive(ArchiveState::Complete) => {
-                "The archive has every saved write.".to_owned()
+                "The archive has every acknowledged write.".to_owned()
             }
             Self::Archive(state) => format!("The archive is {}.", state.word()),
             Self::ArchiveIsAhead => "The nodes' disks have lost committed entries.".to_owned(),
@@ -269,14 +269,18 @@ impl Observation {
                 disks(ids, "was", "were") + " damaged. A node checks its disk when it starts."
             }
             Self::Failure { problem, .. } => shortened(problem, PROBLEM_SHOWN),
-            Self::TooFewDisks => "Writes wait for a majority of disks.".to_owned(),
+            Self::TooFewDisks => {
+                "Writes wait until a majority of the voters' disks work.".to_owned()
+            }
             Self::LinkDelay { ms } => format!("Links have {ms} ms of delay."),
             Self::LinkLoss { percent } => format!("Links lose {percent} % of messages."),
             Self::SlowLinks(links) => links.sentence(),
             Self::NoReports => "No node has reported yet.".to_owned(),
             Self::Unheard { ids } => format!("This tab has not heard from {} yet.", nodes(ids)),
             Self::StartingNodes => "The nodes are starting.".to_owned(),
-            Self::CheckFailed => "A check has failed, so time stands still.".to_owned(),
+            Self::CheckFailed => {
+                "A check of Raft's guarantees has failed, so time has stopped.".to_owned()
+            }
             Self::Offline => "This device can't see which nodes run.".to_owned(),
             Self::ReportedLeader { node, term } => {
                 format!("Node {} leads in term {term}.", name(*node))
@@ -307,7 +311,7 @@ impl Hint {
                     .to_owned()
             }
             Self::CatchUp(id) => {
-                format!("Write a key. Then bring node {id} back, and watch its log.")
+                format!("Write a key. Then bring node {id} back, and watch it catch up.")
             }
 
             Self::Promote(id) => format!("Click node {id} and press “Promote it to a voter”."),

@@ -163,7 +163,12 @@ impl Facts<'_> {
             let help = self.revive(0);
             let hint = match help {
                 Some(Help::Start(id) | Help::Reopen(id) | Help::Resume(id)) => {
-                    self.connected(node, id).then_some(Hint::CatchUp(id))
+                    let is_damaged = self
+                        .status
+                        .node(id)
+                        .is_some_and(|absent| absent.as_of.is_damaged);
+                    let can_catch_up = self.connected(node, id) && !is_damaged;
+                    can_catch_up.then_some(Hint::CatchUp(id))
                 }
                 _ => None,
             };

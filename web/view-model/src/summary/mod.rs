@@ -93,7 +93,7 @@ impl Help {
             Self::Reopen(id) => format!("Reopen node {id}'s tab"),
             Self::OpenWindow(id) => format!("Open node {id}"),
             Self::Replace(id) => format!("Replace node {id}"),
-            Self::StartAll => "Restart them".to_owned(),
+            Self::StartAll => "Restart the nodes".to_owned(),
             Self::Resume(id) => format!("Resume node {id}"),
             Self::Heal => "Heal all links".to_owned(),
             Self::ClearLinks => "Remove delay and loss".to_owned(),
@@ -103,7 +103,7 @@ impl Help {
             Self::RepairDisks(Some(id)) => format!("Repair node {id}'s disk"),
             Self::RepairDisks(None) => "Repair the disks".to_owned(),
             Self::Continue(Some(_)) => "Continue anyway".to_owned(),
-            Self::Continue(None) => "Begin anew".to_owned(),
+            Self::Continue(None) => "Start empty nodes".to_owned(),
         }
     }
 }

@@ -224,8 +224,7 @@ fn no_quorum_and_all_data_intact() {
 #[test]
 fn no_quorum_and_data_lost() {
     let down = [1, 2, 3].map(|id| (id, State::Failed));
-    let text =
-        "Nodes 1, 2 and 3 have lost their data. New nodes can begin without the saved writes.";
+    let text = "Nodes 1, 2 and 3 have lost their data. New nodes can start empty. All committed writes are lost.";
     let status = failed_by(with(cluster(3), &down), Code::Forgotten);
     check(
         &status,
@@ -238,7 +237,7 @@ fn no_quorum_and_data_lost() {
     // Node 1 is intact and has only run out of space.
     let mut status = failed_by(with(cluster(3), &down), Code::Damaged);
     status.nodes[0].problem_code = Some(Code::StorageFull);
-    let text = "Node 1 has failed: disk is full. Nodes 2 and 3 have lost their data. New nodes can continue with node 1's data. Saved writes that node 1 lacks are lost.";
+    let text = "Node 1 has failed: disk is full. Nodes 2 and 3 have lost their data. New nodes can continue with node 1's data. Committed writes that node 1 lacks are lost.";
     let help = Some(Help::Continue(Some(1)));
     check(&status, &[], Badge::NoQuorum, text, help);
 }
@@ -274,13 +273,13 @@ fn electing() {
 
     status.nodes[1].role = Role::Follower;
     status.nodes[0].role = Role::Precandidate;
-    let text = "Node 2 is down. Node 1 asks whether it could win. Writes need a new leader.";
+    let text = "Node 2 is down. Node 1 is looking for votes (pre-vote). Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
 
     status.nodes[2].role = Role::Precandidate;
     status.nodes[2].term = 7;
     let text =
-        "Node 2 is down. Nodes 1 and 3 ask whether they could win. Writes need a new leader.";
+        "Node 2 is down. Nodes 1 and 3 are looking for votes (pre-vote). Writes need a new leader.";
     check(&status, &[], Badge::Electing, text, None);
     status.nodes[2].term = 8;
     for node in [0, 2] {
@@ -345,7 +344,7 @@ fn a_crashed_node_is_not_called_stopped() {
 
 #[test]
 fn degraded_by_links() {
-    let text = "Node 2 leads in term 5. Node 3 is cut off from it.";
+    let text = "Node 2 leads in term 5. Node 3 is cut off from node 2.";
     check(
         &cluster(3),
         &cut(&[(1, 3), (2, 3)]),
@@ -391,7 +390,7 @@ fn of_two_that_claim_to_lead_the_newer_counts() {
     status.nodes[3].role = Role::Leader;
     status.nodes[3].term = 6;
     let faults = cut(&[(2, 3), (2, 4), (2, 5), (1, 3), (1, 4), (1, 5)]);
-    let text = "Node 4 leads in term 6. Nodes 1 and 2 are cut off from it. Node 2 still leads term 5, but has no majority.";
+    let text = "Node 4 leads in term 6. Nodes 1 and 2 are cut off from node 4. Node 2 still leads term 5, but has no majority.";
     check(&status, &faults, Badge::Degraded, text, Some(Help::Heal));
 }
 
@@ -501,6 +500,14 @@ fn a_leader_that_is_heard_but_not_answered_causes_no_election() {
     // Only node 1 reaches a majority.
     let star = cut(&[(2, 3), (2, 4), (2, 5), (3, 4), (3, 5), (4, 5)]);
     check(&cluster(5), &star, Badge::NoQuorum, text, Some(Help::Heal));
+}
+
+#[test]
+fn a_node_with_a_damaged_disk_is_not_promised_to_catch_up() {
+    let mut status = with(cluster(3), &[(3, State::Stopped)]);
+    assert_eq!(summary(&status, &[]).hint, Some(Hint::CatchUp(3)));
+    status.nodes[2].as_of.is_damaged = true;
+    assert_eq!(summary(&status, &[]).hint, None);
 }
 
 #[test]
@@ -648,7 +655,7 @@ fn a_leader_that_is_cut_off_does_not_decide_who_the_voters_are() {
 
 #[test]
 fn followers_do_not_relay_messages() {
-    let text = "Node 2 leads in term 5. Node 3 is cut off from it.";
+    let text = "Node 2 leads in term 5. Node 3 is cut off from node 2.";
     check(
         &cluster(3),
         &cut(&[(2, 3)]),

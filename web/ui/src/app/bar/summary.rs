@@ -20,7 +20,7 @@ pub fn follow(
         if shown.capabilities.control && !shown.is_past() && !shown.viewing.get() {
             shown.status(|status| summary.add_link_settings(status, &settings.read()));
         }
-        // A simulation can't give old data to new nodes, but it can begin anew.
+        // A simulation can't give old data to new nodes, but it can start empty ones.
         if shown.capabilities.time && matches!(summary.help, Some(Help::Continue(_))) {
             summary = summary.without_tabs();
             summary.claims.push(Claim::MajorityLost { newest: None });
