@@ -120,7 +120,7 @@ fn SnapshotResult(event: Arc<Event>) -> impl IntoView {
     view! {
         <div class="last-result" data-testid="installed" data-claims=format!("node={node}")>
             <h2>{event.text.clone()}</h2>
-            <p class="hint">"It needed older entries than the leader's log has."</p>
+            <p class="hint">"The node was missing entries that the leader's log no longer has."</p>
             <p class="buttons">
                 <button type="button" on:click=move |_| navigation.look_inside(node)>
                     {format!("Look inside node {node}")}

@@ -59,7 +59,7 @@ impl Replay {
         match self.offered() {
             Some(Topic::Write) => "Replay the write",
             Some(Topic::Election) => "Replay the election",
-            None => "Replays the next write or election, once it has succeeded",
+            None => "There is no write or election to replay yet",
         }
     }
 

@@ -3,7 +3,7 @@
 use tabraft::node::Refused;
 use tabraft::node::facts::CampaignCause;
 
-use crate::text::node_names::{nodes, with_verb};
+use crate::text::node_names::{are, nodes, with_verb};
 use model::recording::point::Ending;
 use model::recording::refusal;
 
@@ -25,6 +25,8 @@ pub enum Claim {
     Returns(u64),
     /// Just before, no node reached a majority.
     MajorityReturns,
+    /// These nodes are in pre-vote when another node begins the campaign that the replay follows.
+    AlsoAsking(Vec<u64>),
     Salvages {
         node: u64,
         leader: u64,
@@ -111,7 +113,7 @@ impl Claim {
             Self::LeaderLost { node, how } => {
                 let fate = match how {
                     Loss::Ended(Ending::Crashed) => "crashes",
-                    Loss::Ended(Ending::TabClosed) => "ends with its tab",
+                    Loss::Ended(Ending::TabClosed) => "crashes with its tab",
                     Loss::Ended(_) => "goes down",
                     Loss::Paused => "is paused",
                     Loss::NoMajority => "loses its majority",
@@ -133,14 +135,19 @@ impl Claim {
                     "Node {node} skips its election timeout: tabraft tells it that node {leader} is gone."
                 ),
             },
-            Self::SkipsFrom(term) => format!("Earlier tries, from term {term} on, are left out."),
-            Self::Returns(node) => format!("Node {node} comes up."),
+            Self::SkipsFrom(term) => {
+                format!("This replay skips earlier attempts, which began in term {term}.")
+            }
+            Self::Returns(node) => format!("Node {node} starts running."),
             Self::MajorityReturns => "A majority can vote again.".to_owned(),
+            Self::AlsoAsking(ids) => {
+                are(ids, "already looking for votes, so far without a majority.")
+            }
             Self::Salvages { node, leader } => {
                 format!("Node {node} reads missing entries from node {leader}'s disk.")
             }
             Self::PreVote { node, .. } => {
-                format!("Node {node} asks the others whether they would vote for it.")
+                format!("Node {node} asks the others whether they would vote for it (pre-vote).")
             }
             Self::Campaigns { node, term } => {
                 format!("Node {node} starts term {term} and votes for itself.")
@@ -171,10 +178,13 @@ impl Claim {
             Self::Sends { node, index, to } => {
                 format!("Node {node} sends entry {index} to {}.", nodes(to))
             }
-            Self::MessageLost { to } => format!("It is lost on the way to {}.", nodes(to)),
-            Self::SendsLater { to } => format!("It reaches {} later.", nodes(to)),
-            Self::Stored { ids } => format!("The leader knows that {} have stored it.", nodes(ids)),
-            Self::Committed => "So it is committed, and survives a crash.".to_owned(),
+            Self::MessageLost { to } => format!("The message is lost on the way to {}.", nodes(to)),
+            Self::SendsLater { to } => format!("The entry reaches {} later.", nodes(to)),
+            Self::Stored { ids } => format!(
+                "The leader knows that {} have stored the entry.",
+                nodes(ids)
+            ),
+            Self::Committed => "So the entry is committed, and survives a crash.".to_owned(),
             Self::Replies { node } => format!("Node {node} answers you."),
             Self::LearnCommit { ids } => {
                 with_verb(ids, "learns", "learn") + " of the commit from a later message."

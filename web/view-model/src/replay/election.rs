@@ -160,6 +160,14 @@ impl<'a> Election<'a> {
                 }
             }
         }
+        // The map shows these nodes in pre-vote, while the caption is about one that still looks like a follower.
+        let status = self.history.status_at(began_ms, "").unwrap_or_default();
+        let asking = status.ids(|other| {
+            other.id != node && (other.state, other.role) == (State::Running, Role::Precandidate)
+        });
+        if !claims.is_empty() && !asking.is_empty() {
+            claims.push(Claim::AlsoAsking(asking));
+        }
         scenes.push(Scene::new(began_ms, claims));
         if let Some(began) = pre_vote {
             let sent = after_sending(&self.points, began);

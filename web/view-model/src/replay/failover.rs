@@ -8,6 +8,9 @@ use crate::text::node_names::nodes;
 use model::experiments::fault::Fault;
 use model::recording::point::Ending;
 
+/// A shorter failover would be shown as "0.000 s". Only a simulation whose time stands still has one.
+const SHORTEST_SHOWN_MS: f64 = 0.5;
+
 #[derive(Clone, Debug, PartialEq)]
 pub struct Failover {
     pub winner: u64,
@@ -80,7 +83,9 @@ impl Failover {
                 Loss::Paused => format!("Node {id} was paused."),
                 Loss::CutFrom(others) => format!("Node {id} was cut off from {}.", nodes(others)),
             },
-            (_, Some(CampaignCause::Transfer(id))) => format!("Node {id} handed over."),
+            (_, Some(CampaignCause::Transfer(id))) => {
+                format!("Node {id} passed the lead to node {}.", self.winner)
+            }
             (_, Some(CampaignCause::Succession(id))) => format!("Node {id} went down."),
             (_, Some(CampaignCause::Timeout)) => {
                 format!("Node {} heard from no leader.", self.winner)
@@ -92,12 +97,17 @@ impl Failover {
     /// The time without a leader, if that is recorded, and the words that follow it.
     pub fn headline(&self) -> (Option<String>, String) {
         let Self { winner, term, .. } = self;
-        match &self.lost {
-            Some((id, _, ms)) if id == winner => {
-                (Some(seconds(*ms)), format!("until node {winner} led again"))
-            }
-            Some((.., ms)) => (Some(seconds(*ms)), format!("until node {winner} took over")),
-            None => (None, format!("Node {winner} won term {term}.")),
+        let Some((old, _, ms)) = &self.lost else {
+            return (None, format!("Node {winner} won term {term}."));
+        };
+        let outcome = if old == winner {
+            "led again"
+        } else {
+            "took over"
+        };
+        match shown_duration(*ms) {
+            Some(time) => (Some(time), format!("until node {winner} {outcome}")),
+            None => (None, format!("Node {winner} {outcome}.")),
         }
     }
 
@@ -106,26 +116,33 @@ impl Failover {
         let (old, how, ms) = self.lost.as_ref()?;
         let is_current =
             *old != self.winner && *how != Loss::Ended(Ending::Stopped) && !is_back(*old);
-        is_current.then(|| format!("Node {} took over after {}.", self.winner, seconds(*ms)))
+        let after = shown_duration(*ms).map_or(String::new(), |time| format!(" after {time}"));
+        is_current.then(|| format!("Node {} took over{after}.", self.winner))
     }
 
     pub fn is_succession(&self) -> bool {
         !self.lacked_majority && matches!(self.cause, Some(CampaignCause::Succession(_)))
     }
 
-    pub fn explanation(&self) -> Option<&'static str> {
+    /// Why the winner's election began when it did.
+    pub fn explanation(&self) -> Option<String> {
         if self.lacked_majority {
-            return Some("It waited for a majority.");
+            return Some("No leader could be elected until a majority was back.".to_owned());
         }
+        let winner = self.winner;
         Some(match self.cause? {
-            CampaignCause::Succession(_) => {
-                "Tabs are told of a crash. Ordinary servers wait for a timeout."
+            CampaignCause::Succession(_) => format!(
+                "Instant failover: node {winner} was told that the leader is gone. Ordinary servers wait for a timeout."
+            ),
+            CampaignCause::Host => format!(
+                "tabraft told node {winner} to start an election. Ordinary servers wait for a timeout."
+            ),
+            CampaignCause::Timeout => {
+                format!("Node {winner}'s election timeout ran out.")
             }
-            CampaignCause::Host => {
-                "The page told it to campaign. Ordinary servers wait for a timeout."
+            CampaignCause::Transfer(old) => {
+                format!("Node {old} asked node {winner} to start an election at once.")
             }
-            CampaignCause::Timeout => "Its election timeout ran out.",
-            CampaignCause::Transfer(_) => "The old leader told it to campaign.",
         })
     }
 
@@ -139,6 +156,47 @@ impl Failover {
             Loss::NoMajority => return None,
         })
     }
+}
+
+fn shown_duration(ms: f64) -> Option<String> {
+    (ms >= SHORTEST_SHOWN_MS).then(|| seconds(ms))
+}
+
+#[test]
+fn a_failover_in_stopped_time_has_no_duration() {
+    let loss = Claim::LeaderLost {
+        node: 1,
+        how: Loss::Ended(Ending::Crashed),
+    };
+    let scenes = [
+        Scene::new(1_000.0, vec![loss]),
+        Scene::new(1_000.01, vec![Claim::Wins { node: 3, term: 4 }]),
+    ];
+    let failover = Failover::new(&scenes).unwrap();
+    assert_eq!(failover.headline(), (None, "Node 3 took over.".to_owned()));
+    assert_eq!(failover.sentence(|_| false).unwrap(), "Node 3 took over.");
+}
+
+#[test]
+fn a_transfer_names_both_nodes() {
+    let cause = Claim::Cause {
+        node: 2,
+        term: 4,
+        cause: CampaignCause::Transfer(1),
+    };
+    let scenes = [
+        Scene::new(1_000.0, vec![cause]),
+        Scene::new(1_005.0, vec![Claim::Wins { node: 2, term: 4 }]),
+    ];
+    let failover = Failover::new(&scenes).unwrap();
+    assert_eq!(
+        failover.cause().unwrap(),
+        "Node 1 passed the lead to node 2."
+    );
+    assert_eq!(
+        failover.explanation().unwrap(),
+        "Node 1 asked node 2 to start an election at once."
+    );
 }
 
 #[test]

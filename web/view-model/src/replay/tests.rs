@@ -212,7 +212,7 @@ fn a_write_is_committed_when_a_majority_has_it() {
         words(&scenes)[1..3],
         [
             "Node 1 sends entry 5 to nodes 2 and 3.",
-            "The leader knows that nodes 1 and 2 have stored it. 2 of 3 voters are a majority."
+            "The leader knows that nodes 1 and 2 have stored the entry. 2 of 3 voters are a majority."
         ]
     );
     let logs = at_each(&script, &scenes, |it| (it.last_index, it.commit));
@@ -262,7 +262,7 @@ fn an_election_begins_with_its_cause() {
     assert_eq!(
         words(&scenes),
         [
-            "Node 1, the leader, ends with its tab.",
+            "Node 1, the leader, crashes with its tab.",
             "Node 2 hears from no leader until its election timeout ends.",
             "Node 2 starts term 3 and votes for itself. It asks for votes.",
             "Node 3 votes for node 2.",
@@ -548,9 +548,13 @@ fn a_lost_entry_is_said_to_arrive_later() {
     assert!(
         scenes[1]
             .words()
-            .ends_with("It is lost on the way to node 2.")
+            .ends_with("The message is lost on the way to node 2.")
     );
-    assert!(scenes[2].words().starts_with("It reaches node 2 later."));
+    assert!(
+        scenes[2]
+            .words()
+            .starts_with("The entry reaches node 2 later.")
+    );
 }
 
 #[test]
@@ -572,6 +576,20 @@ fn a_second_try_shows_its_pre_vote_and_ends_an_old_refusal() {
     assert!(claims(&script).contains(&Claim::PreVote { node: 2, term: 4 }));
     let count = |at_ms| crate::paper::refusals::standing(&script.history, at_ms).len();
     assert_eq!([refused_ms, script.now_ms].map(count), [1, 0]);
+}
+
+#[test]
+fn a_caption_names_the_other_node_that_the_map_shows_in_pre_vote() {
+    let mut script = Script::new();
+    script.add(3, What::Became, |state| state.role = Role::Precandidate);
+    script.add(2, What::Became, |state| state.role = Role::Precandidate);
+    script.detail = Some(Detail::Campaign(CampaignCause::Timeout));
+    script.elect(3);
+    assert_eq!(
+        election::scenes(&script.history)[0].words(),
+        "Node 2 hears from no leader until its election timeout ends. \
+         Node 3 is already looking for votes, so far without a majority."
+    );
 }
 
 /// The result of node 2's victory, which follows a second after the last of these events. They are ten seconds apart.
@@ -624,12 +642,12 @@ fn an_outage_is_timed_from_its_cause() {
     assert_eq!(
         results.map(failover_after),
         [
-            "Node 1 crashed. 11.01 s until node 2 took over. It waited for a majority.",
-            "Node 1 lost its majority. 31.01 s until node 2 took over. It waited for a majority.",
-            "Node 1 was cut off from nodes 2 and 3. 21.01 s until node 2 took over. It waited for a majority.",
-            "Node 1 was paused. 11.01 s until node 2 took over. Its election timeout ran out.",
-            "Node 1 was cut off from nodes 2 and 3. 1.01 s until node 2 took over. Its election timeout ran out.",
-            "Node 2 heard from no leader. Node 2 won term 3. Its election timeout ran out.",
+            "Node 1 crashed. 11.01 s until node 2 took over. No leader could be elected until a majority was back.",
+            "Node 1 lost its majority. 31.01 s until node 2 took over. No leader could be elected until a majority was back.",
+            "Node 1 was cut off from nodes 2 and 3. 21.01 s until node 2 took over. No leader could be elected until a majority was back.",
+            "Node 1 was paused. 11.01 s until node 2 took over. Node 2's election timeout ran out.",
+            "Node 1 was cut off from nodes 2 and 3. 1.01 s until node 2 took over. Node 2's election timeout ran out.",
+            "Node 2 heard from no leader. Node 2 won term 3. Node 2's election timeout ran out.",
         ]
     );
 }

@@ -175,6 +175,7 @@ impl Replay<'_> {
                 truth.successions.contains(&(node, term)) && truth.ended.keys().any(|(dead, _)| *dead == old) && ignores_leader(node, term, true),
             &Claim::SkipsFrom(term) => term < self.term && truth.facts.keys().any(|id| truth.was(*id, Role::Candidate, term)),
             &Claim::Returns(node) => then(node).state == State::Running,
+            Claim::AlsoAsking(ids) => ids.iter().all(|id| then(*id).node.role == Role::PreCandidate),
             &Claim::Salvages { node, leader } => truth.salvages.contains(&(node, leader)),
             &Claim::PreVote { node, term } => truth.was(node, Role::PreCandidate, term - 1),
             &Claim::Campaigns { node, term } => (then(node).node.term, then(node).node.vote) == (term, node),
