@@ -40,7 +40,7 @@ pub async fn messages_on_the_map(case: &Case) -> Result<()> {
     tab.until("harness.labels.includes('')").await?;
 
     tab.isolate(leader, 3).await?;
-    tab.until("harness.labels.includes('lost')").await?;
+    tab.until("harness.labels.includes('undelivered')").await?;
     tab.until("document.querySelectorAll('.ring .wall').length === 1")
         .await?;
     tab.call("heal", json!([])).await?;

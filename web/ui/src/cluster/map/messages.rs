@@ -122,7 +122,7 @@ fn draw(
                 class="pill"
                 class:reply=message.agrees.is_some()
                 class:no=message.agrees == Some(false)
-                class:lost=*delivery == Delivery::Lost
+                class:undelivered=*delivery == Delivery::Lost
                 on:pointerdown:target=move |event| {
                     // The label moves on, but the click must still be its own.
                     _ = event.target().set_pointer_capture(event.pointer_id());
