@@ -1,23 +1,37 @@
-//! The verdict of the linearizability checker as a sentence.
+//! The verdict of the linearizability checker as a sentence, and what it leaves out.
 
 use tabraft::check::journal::Standing;
 
-use crate::text::figures::grouped;
+use crate::text::figures::count;
 
 pub fn sentence(standing: &Standing) -> String {
     if let Some(broken) = &standing.broken {
         return format!("Not linearizable: {broken}.");
     }
-    let left_out = match standing.left_out {
-        0 => String::new(),
-        n => format!(" {} left out: other tabs write their keys too.", grouped(n)),
-    };
-    match standing.operations {
-        0 if left_out.is_empty() => "No operations of this tab to check yet.".to_owned(),
-        0 => format!("Nothing checked.{left_out}"),
-        1 => format!("Linearizable: 1 operation checked.{left_out}"),
-        n => format!("Linearizable: {} operations checked.{left_out}", grouped(n)),
+    match (standing.operations, standing.left_out) {
+        (0, 0) => "No operations of this tab to check yet.".to_owned(),
+        (0, _) => "Linearizability was not checked.".to_owned(),
+        (checked, _) => format!("Linearizable: {} checked.", operations(checked)),
     }
+}
+
+/// What the verdict doesn't cover, or an empty text. `has_counter` says whether *Keep writing* has written anything.
+pub fn exclusions(standing: &Standing, has_counter: bool) -> String {
+    let mut sentences = Vec::new();
+    if standing.left_out > 0 {
+        sentences.push(format!(
+            "{} left out: others write the same keys, or too many calls overlap.",
+            operations(standing.left_out)
+        ));
+    }
+    if has_counter {
+        sentences.push("“Keep writing” is not part of this check.".to_owned());
+    }
+    sentences.join(" ")
+}
+
+fn operations(number: u64) -> String {
+    count(number, "operation", "operations")
 }
 
 #[cfg(test)]
@@ -39,11 +53,8 @@ mod tests {
             "Linearizable: 12,408 operations checked."
         );
         standing.left_out = 3;
-        let both = "Linearizable: 12,408 operations checked. 3 left out: other tabs write their \
-                    keys too.";
-        assert_eq!(sentence(&standing), both);
         standing.operations = 0;
-        assert!(sentence(&standing).starts_with("Nothing checked. 3 left out"));
+        assert_eq!(sentence(&standing), "Linearizability was not checked.");
         standing.broken = Some(Broken {
             key: Some("x".to_owned()),
             reason: "no order explains it".to_owned(),
@@ -51,6 +62,21 @@ mod tests {
         assert_eq!(
             sentence(&standing),
             "Not linearizable: key \"x\": no order explains it."
+        );
+    }
+
+    #[test]
+    fn what_was_not_checked_is_named() {
+        let mut standing = Standing::default();
+        assert_eq!(exclusions(&standing, false), "");
+        assert_eq!(
+            exclusions(&standing, true),
+            "“Keep writing” is not part of this check."
+        );
+        standing.left_out = 3;
+        assert_eq!(
+            exclusions(&standing, false),
+            "3 operations left out: others write the same keys, or too many calls overlap."
         );
     }
 }

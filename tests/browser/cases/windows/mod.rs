@@ -246,7 +246,7 @@ pub async fn windows_fail_at_random(case: &Case) -> Result<()> {
     counts_on(&windows[0]).await
 }
 
-/// A tab that was opened for a node gives it up and closes. A closed window's node restarts in the other one, and windows outlast *Start over*.
+/// A tab that was opened for a node gives it up and closes. A closed window's node restarts in the other one, and windows outlast *Empty this cluster*.
 pub async fn windows_of_a_pair(case: &Case) -> Result<()> {
     let page = case.open_healthy(2, "&tick_ms=200").await?;
     let before = case.browser.windows().await?;

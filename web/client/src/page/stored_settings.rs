@@ -1,6 +1,6 @@
 //! Keeps a cluster's settings for the next visit.
 //!
-//! Only differences from the defaults are stored. They survive *Start over*, but not the deletion of the cluster.
+//! Only differences from the defaults are stored. They survive *Empty this cluster*, but not the deletion of the cluster.
 
 use super::json;
 use crate::error::warn_if_failed;

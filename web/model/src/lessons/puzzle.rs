@@ -147,7 +147,7 @@ impl GameView {
         let is_won = self.win.is_some();
         match (self.moves.len(), self.solution.len()) {
             (MOVES_MAX, _) if !is_won => {
-                format!("The limit is {MOVES_MAX} moves. Undo, or start over.")
+                format!("The limit is {MOVES_MAX} moves. Undo, or reset the puzzle.")
             }
             (moves, least) if self.is_shortest => {
                 format!("Moves: {moves}. The shortest solution has {least}.")

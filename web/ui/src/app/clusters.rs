@@ -1,4 +1,4 @@
-//! The menu that is named after the cluster: adding nodes, files, etcd, starting over, and this browser's other clusters.
+//! The menu that is named after the cluster: adding nodes, files, etcd, deleting its data, and this browser's other clusters.
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
@@ -135,7 +135,7 @@ fn ClusterActions(
         let (then, verb) = match is_own(&name) {
             true => (
                 " Empty nodes then start in the same tabs, with the same settings and with healed links.",
-                "Delete and start over",
+                "Empty the cluster",
             ),
             false => ("", "Delete"),
         };
@@ -187,6 +187,9 @@ fn ClusterActions(
             <p class="new">
                 {if can.time { "New simulation" } else { "New cluster" }}
                 <span>{[2, 3, 5].map(|nodes| view! { <NewCluster client shown guide stored taken nodes /> })}</span>
+                <small class="about" hidden=!has_archive(client, 2)>
+                    "The archive is a shared copy of the committed log. With it, two nodes can recover from a lost disk."
+                </small>
             </p>
             <a
                 href="?engine=sim&rules=paper&logs=1-1-1-1-1"
@@ -203,10 +206,11 @@ fn ClusterActions(
             <ul aria-labelledby="other-clusters">{all.into_iter().map(row).collect_view()}</ul>
         }
     };
-    let entry = move |panel| {
+    let entry = move |panel, about: &'static str| {
         view! {
             <PanelButton panel on:click=move |_| actions.navigation.leave_menu()>
                 "…"
+                <small class="about">{about}</small>
             </PanelButton>
         }
     };
@@ -214,14 +218,24 @@ fn ClusterActions(
         .cluster()
         .room()
         .map_or(can.reset, |room| room.is_teacher);
+    let about_etcd = if can.disks {
+        "Shows a real etcd cluster, or copies keys to it."
+    } else {
+        "Signs in to this etcd cluster."
+    };
+    let about_reset = if client.cluster().room().is_some() {
+        "Deletes the room's keys and nodes, on all devices."
+    } else {
+        "Deletes all that tabraft keeps in this browser."
+    };
     view! {
         <div hidden=move || asked.read().is_some()>
             <div class="items">
                 <Show when=move || controls.can_change_members() && !shown.viewing.get()>
                     <AddNodes controls actions />
                 </Show>
-                {entry(Panel::Files)}
-                {(can.disks || can.users).then(|| entry(Panel::Etcd))}
+                {entry(Panel::Files, "Keeps what you see here as a file or a link.")}
+                {(can.disks || can.users).then(|| entry(Panel::Etcd, about_etcd))}
             </div>
             <div class="items">
                 {can
@@ -234,10 +248,11 @@ fn ClusterActions(
                                 hidden=shown.viewing
                                 on:click=move |_| asked.set(Some(own.to_owned()))
                             >
-                                "Start over…"
+                                "Empty this cluster…"
+                                <small class="about">"Deletes its data, and starts new nodes."</small>
                             </button>
                         }
-                    })} {can_reset.then(|| entry(Panel::Reset))}
+                    })} {can_reset.then(|| entry(Panel::Reset, about_reset))}
             </div>
             // These come last, because they are read when the menu opens, and would move the others.
             {(can.disks || can.time)
@@ -326,7 +341,7 @@ fn has_archive(client: Client, nodes: u64) -> bool {
     nodes == 2 && client.cluster().page.settings().refuses_archive().is_none()
 }
 
-/// A link to a new cluster. Only a simulation gets its live settings by address, because it stores nothing.
+/// A link to a new cluster. Only a simulation gets its live settings in the URL, because it stores nothing.
 fn new_link(client: Client, name: &str, nodes: u64) -> Option<String> {
     let mut settings = client.cluster().page.layers().own();
     name.clone_into(&mut settings.cluster);

@@ -8,6 +8,7 @@ mod node_view;
 mod openers;
 mod panels;
 mod state;
+mod unchecked;
 
 use leptos::prelude::*;
 

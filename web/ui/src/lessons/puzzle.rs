@@ -433,7 +433,7 @@ fn Buttons(session: Session, hints: RwSignal<usize>) -> impl IntoView {
                 "Undo"
             </button>
             <button type="button" data-testid="puzzle-reset" on:click=move |_| session.start_over()>
-                "Start over"
+                "Reset puzzle"
             </button>
             <button
                 type="button"
