@@ -52,7 +52,7 @@ export const firstElection = {
       ask: "Click one node, then press Restart.",
       at: (_, status) => buttons(...(runningOf(status).length ? ["map-node", runningOf(status)] : ["start", idleOf(status)])),
       why: ({ needed }) => `A leader needs a majority: ${needed} votes.`,
-      terms: ["majority", "candidate", "precandidate"],
+      terms: ["majority", "candidate", "pre-vote"],
       act: async (lab) => {
         const running = runningOf(await lab.status());
         // Without check quorum, a leader leads on when it is left alone.

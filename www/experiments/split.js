@@ -85,7 +85,7 @@ export const splitVote = {
       ask: "Click a node, then press “Cut off from the other nodes”. Do the same with a second one.",
       at: (_, status) => `${buttons("map-node", membersOf(status))} ${buttons("cut-off", membersOf(status))}`,
       why: "With check quorum, a leader without a majority steps down.",
-      terms: ["majority", "precandidate"],
+      terms: ["majority", "check quorum"],
       act: async (lab) => {
         await tabraft.partition(idsOf(membersOf(await lab.status())).map((id) => [id]));
       },
@@ -104,7 +104,7 @@ export const splitVote = {
       needs: [...ANY_CUT, stayApart],
       at: (_, status) => buttons("map-node", membersOf(status)),
       why: "With pre-vote, a node first asks whether it could win. Alone it gets no answer, so it starts no new term.",
-      terms: ["precandidate"],
+      terms: ["pre-vote"],
       look: async (lab) => {
         const end = (await clock()) + APART_MS;
         await lab.until("time stands still", async () => (await clock()) >= end);

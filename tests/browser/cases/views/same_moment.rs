@@ -221,7 +221,7 @@ const LOOK: &str = r"
         const term = of(`map-node-${id}`)?.matches('.stopped') ? cell('term') : text(of(`map-term-${id}`)).match(/\d+/)?.[0];
         return {
             id,
-            map: [role.replace('pre-vote', 'precandidate'), term ?? '–'],
+            map: [role, term ?? '–'],
             table: [cell('role'), cell('term')],
             commits: [cell('commit'), commit ?? '–'],
             ends: [cell('log').match(/\d+$/)?.[0] ?? '', Number(end) >= Math.max(first, 1) ? end : ''],

@@ -112,13 +112,12 @@ impl Look {
     /// The word that people read.
     pub fn word(self) -> &'static str {
         match self {
-            // Raft's term, and what it does.
-            Self::Learner => "learner",
+            Self::Precandidate => "pre-vote",
             other => other.class(),
         }
     }
 
-    /// The same in one word, for small spaces. It is also the CSS class that sets the colour.
+    /// The CSS class that sets the colour.
     pub fn class(self) -> &'static str {
         match self {
             Self::Leader => "leader",

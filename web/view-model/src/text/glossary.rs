@@ -1,6 +1,10 @@
 //! Raft's terms, for people who haven't read the paper.
 
-pub const WORDS: [(&str, &str); 22] = [
+pub const WORDS: [(&str, &str); 27] = [
+    (
+        "Node",
+        "One member of the cluster, with its own copy of the log and of the data. Voters are the nodes that take part in elections and majorities.",
+    ),
     (
         "Term",
         "A number that grows with each new election. A term has at most one leader.",
@@ -17,9 +21,8 @@ pub const WORDS: [(&str, &str); 22] = [
     ),
     (
         "Commit",
-        "The last entry that the node knows to be committed: it can never be lost or replaced. A \
-         leader commits an entry of its own term once a majority has stored it, and with it all \
-         earlier entries.",
+        "A committed entry can never be lost or replaced. A leader commits an entry of its own term once a majority has \
+         stored it, and with it all earlier entries. A node's commit index is the last entry that it knows to be committed.",
     ),
     (
         "Applied",
@@ -58,7 +61,7 @@ pub const WORDS: [(&str, &str); 22] = [
     ),
     (
         "Epoch",
-        "How often a host has opened the node's database. Only the latest host may write.",
+        "A fencing token: a number on the node's disk that grows with each start. Only the worker with the latest epoch may write to that disk.",
     ),
     (
         "Digest",
@@ -70,21 +73,37 @@ pub const WORDS: [(&str, &str); 22] = [
     ),
     (
         "Session",
-        "A client's number. With it, the nodes apply a repeated write only once.",
+        "A number that identifies a client. If the client sends a write twice, the nodes recognize it and apply it only once.",
     ),
     (
-        "Succession",
-        "The browser reports that the leader has crashed, so a follower starts an election at once. Ordinary Raft waits for a timeout.",
+        "Instant failover",
+        "The browser reports that the leader has crashed, so a follower starts an election at once. Ordinary Raft waits for a timeout. The URL parameter is “succession”.",
     ),
     (
         "Salvage",
-        "Before an election, nodes read the entries on the dead leader's disk. Only tabs of one browser can do that.",
+        "Before an election, nodes read the entries on the crashed leader's disk. Only tabs of one browser can do that.",
     ),
     ("Learner", "A node that gets the log but has no vote."),
     (
-        "Precandidate",
-        "A node that hears from no leader. It asks whether it could win an election before it \
-         starts a new term.",
+        "Pre-vote",
+        "A node that hears from no leader first asks the others whether they would vote for it. It starts a new term only if a \
+         majority would. The console calls this role “precandidate”.",
+    ),
+    (
+        "Check quorum",
+        "A leader steps down when a majority of the voters no longer answers it.",
+    ),
+    (
+        "Compare-and-swap",
+        "A write that takes effect only if the key has the expected value. In a log, “count: 2 → 3” sets count to 3 if it is 2.",
+    ),
+    (
+        "Archive",
+        "A shared copy of the committed log, outside the nodes. New nodes can continue from it after disks are lost. It isn't part of Raft.",
+    ),
+    (
+        "Recording",
+        "The messages and changes that this page has seen. The time bar and the replays show it, and you can save it as a file.",
     ),
     (
         "Linearizable",

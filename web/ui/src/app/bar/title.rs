@@ -42,7 +42,7 @@ pub fn follow(client: Client, live: Live) -> Memo<String> {
         let words = nodes
             .get()
             .into_iter()
-            .map(|(id, look)| format!("{} {id}", look.or_crashed(Look::class, || has_crashed(id))));
+            .map(|(id, look)| format!("{} {id}", look.or_crashed(Look::word, || has_crashed(id))));
         let parts = [
             tab_name.get(),
             Vec::from_iter(words).join(", "),

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use tabraft::node::{Reason, Refused};
 
-use crate::cluster::nodes::role::short_word;
+use crate::cluster::nodes::role::word;
 use crate::state::shown::Shown;
 use crate::state::shown::marked::Marked;
 use crate::widgets::size::rem;
@@ -53,7 +53,7 @@ pub fn NodeLabel(
             _ if look.get() == Look::Starting => String::new(),
             (State::Stopped, 0) if shown.is_wiped(id) => "disk is wiped".to_owned(),
             (State::Failed, _) => it.problem_code.map_or("", failure).to_owned(),
-            _ if it.as_of.is_damaged => "disk was damaged".to_owned(),
+            _ if it.as_of.is_damaged => "damaged disk".to_owned(),
             (_, 0) => String::new(),
             (State::Stopped, _) if shown.capabilities.control && !shown.foreign.get() => {
                 "disk is kept".to_owned()
@@ -64,6 +64,10 @@ pub fn NodeLabel(
     let is_large = ring.read_value().card.is_large();
     let vote = Memo::new(move |_| {
         let node = node.read();
+        // A node in pre-vote is still in its old term, whose vote only matters if it is the reason for a refusal.
+        if is_large && look.get() == Look::Precandidate && !vote_decided() {
+            return Some("looking for votes".to_owned());
+        }
         if node.vote == 0 || !node.is_hosted() {
             return None;
         }
@@ -84,7 +88,7 @@ pub fn NodeLabel(
         Some(Strip::new(&data, card.letters()))
     });
     let text = Memo::new(move |_| {
-        let (strip, word) = (strip.get(), short_word(shown, id, look.get()));
+        let strip = strip.get();
         CardText {
             class: format!(
                 "{}{}",
@@ -95,7 +99,7 @@ pub fn NodeLabel(
                     ""
                 },
             ),
-            word: word.to_owned(),
+            word: word(shown, id, look.get()).to_owned(),
             term: node.read().term,
             below: below.get(),
             fault: node.with(disk_fault),

@@ -17,14 +17,6 @@ pub fn word(shown: Shown, id: u64, look: Look) -> &'static str {
     }
 }
 
-/// The same for a small space.
-pub fn short_word(shown: Shown, id: u64, look: Look) -> &'static str {
-    match look {
-        Look::Precandidate => "pre-vote",
-        _ => word(shown, id, look),
-    }
-}
-
 /// A node's shape and word.
 #[component]
 pub fn NodeRole(shown: Shown, id: u64, look: Memo<Look>) -> impl IntoView {
