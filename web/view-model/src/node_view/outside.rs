@@ -85,8 +85,21 @@ pub fn link_fault(id: u64, members: &[u64], faults: &[FaultyLink]) -> Option<Str
     Some(if cut().count() == 2 * (members.len() - 1) {
         "cut off".to_owned()
     } else if cut().all(|link| other(link) == first) {
-        format!("cut from {first}")
+        let verb = if cut().any(|link| link.from == id) {
+            "reach"
+        } else {
+            "hear"
+        };
+        format!("can't {verb} node {first}")
     } else {
         "links cut".to_owned()
     })
+}
+
+#[test]
+fn a_cut_link_is_named_by_its_direction() {
+    let both_ways = crate::map::sides::links_to_join(1, &[], &[1, 2]);
+    let label = |faults| link_fault(1, &[1, 2, 3], faults).unwrap();
+    assert_eq!(label(&both_ways[..]), "can't reach node 2");
+    assert_eq!(label(&both_ways[1..]), "can't hear node 2");
 }

@@ -6,7 +6,7 @@ use crate::history::commands::KnownCommands;
 use crate::map::strip::quoted;
 use crate::nodes::look::Look;
 use crate::text::figures::{count, grouped};
-use crate::text::node_names::with_verb;
+use crate::text::node_names::{nodes, with_verb};
 use model::recording::command::Command;
 use model::recording::point::Ending;
 use model::{NodeStatus, State};
@@ -154,8 +154,9 @@ fn followers(leader: &NodeStatus) -> String {
     }
     let sentences = by_match.iter().rev().map(|(matched, ids)| match matched {
         0 => format!(
-            "{} confirmed no entry in this term.",
-            with_verb(ids, "has", "have")
+            "This leader doesn't know yet which entries {} {}.",
+            nodes(ids),
+            if ids.len() == 1 { "has" } else { "have" }
         ),
         _ => format!(
             "{} entry {}.",

@@ -103,7 +103,7 @@ fn a_deposed_leader_shows_what_it_believes() {
     assert_eq!((own.look, own.term), (Look::Leader, 2));
     assert_eq!(
         own.sentence,
-        "Node 3 has entry 8. Node 2 has confirmed no entry in this term."
+        "Node 3 has entry 8. This leader doesn't know yet which entries node 2 has."
     );
     assert!(
         own.entries
