@@ -39,9 +39,9 @@ pub fn lines(kept: &Kept) -> Vec<String> {
     }));
     lines.extend(match kept.other_tabs {
         0 => None,
-        1 => Some("One other tab of this site will be ended, with its nodes.".to_owned()),
+        1 => Some("One other tab of this site will stop, with its nodes.".to_owned()),
         n => Some(format!(
-            "{n} other tabs of this site will be ended, with their nodes."
+            "{n} other tabs of this site will stop, with their nodes."
         )),
     });
     lines
@@ -67,9 +67,9 @@ fn clusters(databases: &[String]) -> Vec<String> {
     let words = nodes.into_iter().map(|(cluster, mut nodes)| {
         let has_archive = nodes.extract_if(.., |name| *name == "archive").count() > 0;
         let rest = if has_archive {
-            "its record, its archive"
+            "its list of nodes, its archive"
         } else {
-            "its record"
+            "its list of nodes"
         };
         match nodes.as_slice() {
             [] => format!("Cluster {cluster}: {rest}."),
@@ -95,7 +95,7 @@ pub fn head(stage: &Stage) -> &'static str {
 
 pub fn more(stage: &Stage) -> String {
     match stage {
-        Stage::Begun => "The nodes in all tabs were ended.".to_owned(),
+        Stage::Begun => "The nodes in all tabs were stopped.".to_owned(),
         Stage::Over(deleted) => {
             if deleted.left.is_empty() {
                 format!("{} This page no longer hosts any nodes.", counts(deleted))
@@ -103,9 +103,10 @@ pub fn more(stage: &Stage) -> String {
                 format!("{} {}", counts(deleted), deleted.left_in_words())
             }
         }
-        Stage::GivenUp(why) => format!("{why} The nodes in the other tabs were ended."),
+        Stage::GivenUp(why) => format!("{why} The nodes in the other tabs were stopped."),
         Stage::CutShort => {
-            "The tab that started it closed too early. Start again and repeat the reset.".to_owned()
+            "The tab that started it closed too early. Reload the page, and repeat the reset."
+                .to_owned()
         }
     }
 }
@@ -150,14 +151,14 @@ mod tests {
             other_tabs: 2,
         };
         let wanted = [
-            "Cluster a: its record, and all that nodes 1, 2 stored.",
-            "Cluster b: its record, its archive.",
+            "Cluster a: its list of nodes, and all that nodes 1, 2 stored.",
+            "Cluster b: its list of nodes, its archive.",
             "An empty database.",
             "Your progress in the course.",
             "Your settings.",
             "The offline copy of the page.",
             "About 12.0 MB in total, with all other data of this site.",
-            "2 other tabs of this site will be ended, with their nodes.",
+            "2 other tabs of this site will stop, with their nodes.",
         ];
         assert_eq!(lines(&kept), wanted);
         assert_eq!(

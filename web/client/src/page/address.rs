@@ -170,7 +170,7 @@ fn href() -> Result<String, ApiError> {
 
 fn unreadable(error: wasm_bindgen::JsValue) -> ApiError {
     ApiError::browser(
-        "The page's address could not be read",
+        "The page's URL could not be read",
         browser::error::message(&error),
     )
 }

@@ -21,7 +21,7 @@ pub const TRACE_MAX: usize = 512 << 20;
 /// Why the files of such a run aren't opened.
 pub fn too_large(name: &str) -> String {
     format!(
-        "With {name}, the run has more than {} MiB. Run fewer tests at once, or use `tabraft \
+        "With {name}, the trace has more than {} MiB. Run fewer tests at once, or use `tabraft \
          check`.",
         TRACE_MAX >> 20
     )
@@ -145,7 +145,7 @@ fn kind_in_words(kind: u8) -> &'static str {
         (Kind::Snapshot, "a snapshot from a node's own disk"),
         (Kind::Envelope, "a message between nodes"),
         (Kind::Backup, "a snapshot that was saved as a file"),
-        (Kind::Run, "a saved run"),
+        (Kind::Run, "a recording"),
         (
             Kind::Simulation,
             "a simulated run, which opens only in a simulated cluster (?engine=sim)",
@@ -185,7 +185,7 @@ mod tests {
             (
                 with(4, 5),
                 900.0,
-                "is a saved run, not a snapshot that was saved",
+                "is a recording, not a snapshot that was saved",
             ),
             (with(4, 9), 900.0, "unknown kind"),
             (with(5, 200), 900.0, "newer version"),
@@ -199,7 +199,7 @@ mod tests {
         }
         let sentence = told(Kind::Run, &backup, backup.len() as f64);
         let wanted =
-            "The file is a snapshot that was saved as a file, not a saved run. Use Restore";
+            "The file is a snapshot that was saved as a file, not a recording. Use Restore";
         assert!(sentence.starts_with(wanted), "{sentence}");
     }
 }

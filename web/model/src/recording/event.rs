@@ -9,6 +9,7 @@ pub use self::codes::{EventCode, EventKind};
 use crate::api::faults::{DiskFault, FaultyLink, Stored};
 use crate::api::status::Role;
 use crate::archive::ArchiveState;
+use crate::settings::Setting;
 use crate::{ApiError, Code};
 
 /// Something that happened to a node, or in a page.
@@ -265,13 +266,13 @@ impl Occurrence {
                 Role::Candidate => format!("Node {node} is a candidate in term {term}."),
                 Role::Unknown => format!("Node {node} is in term {term}."),
                 Role::Precandidate => {
-                    format!("Node {node} asks whether it could win an election.")
+                    format!("Node {node} is looking for votes (pre-vote).")
                 }
                 _ if *leader != 0 => format!("Node {node} follows node {leader} in term {term}."),
                 _ => format!("Node {node} knows no leader in term {term}."),
             },
             Self::SteppedDown { ticks } => {
-                format!("Node {node} slept for {ticks} ticks and stepped down as leader.")
+                format!("Node {node} was frozen for {ticks} ticks, so it stepped down as leader.")
             }
             Self::SnapshotTaken { index, first_index } => format!(
                 "Node {node} took a snapshot at index {index}. Its log now begins at {first_index}."
@@ -307,7 +308,7 @@ impl Occurrence {
             } => format!(
                 "Node {node} read {} with {} and {} ({kib} KiB) in {read_ms:.0} ms and replayed \
                  them in {replay_ms:.0} ms.",
-                count(*records, "log record", "log records"),
+                count(*records, "WAL record", "WAL records"),
                 count(*entries, "entry", "entries"),
                 count(*snapshots, "snapshot", "snapshots"),
             ),
@@ -317,12 +318,12 @@ impl Occurrence {
             Self::Salvaged { leader, entries } => match entries {
                 0 => format!("Node {node} read node {leader}'s log and was missing nothing."),
                 _ => format!(
-                    "Node {node} salvaged {} from node {leader}'s log.",
+                    "Node {node} recovered {} from node {leader}'s disk.",
                     count(*entries, "entry", "entries")
                 ),
             },
             Self::NotSalvaged { leader, reason } => {
-                format!("Node {node} salvaged nothing from node {leader}'s log: {reason}.")
+                format!("Node {node} recovered no entries from node {leader}'s disk: {reason}.")
             }
             Self::TabClosed(tab) => {
                 format!("Tab {tab} of node {node} was closed.")
@@ -336,12 +337,12 @@ impl Occurrence {
             Self::Crashed => format!("Node {node} crashed."),
             Self::Paused => format!("Node {node} was paused."),
             Self::Resumed => format!("Node {node} was resumed."),
-            Self::Stopped => format!("Node {node} was told to stop."),
+            Self::Stopped => format!("Node {node} was told to shut down."),
             Self::HandedOver => format!("Node {node} was told to move to another tab."),
             Self::Failed { problem } => format!("Node {node} failed. {problem}"),
             Self::Restarted => format!("Node {node} restarted after a failure."),
             Self::Overslept { ms } => format!(
-                "Node {node} slept for {} s, so it restarts from its disk.",
+                "Node {node} was frozen for {} s, so it restarts from its disk.",
                 (ms / 100.0).round() / 10.0
             ),
             Self::Revived => {
@@ -366,15 +367,20 @@ impl Occurrence {
             Self::Links { cut, impaired } => match (cut, impaired) {
                 (0, 0) => "All links work.".to_owned(),
                 (1, 0) => "A one-way link is cut.".to_owned(),
-                (0, 1) => "A one-way link is impaired.".to_owned(),
+                (0, 1) => "A one-way link is slow or unreliable.".to_owned(),
                 (cut, 0) => format!("{cut} one-way links are cut."),
-                (0, impaired) => format!("{impaired} one-way links are impaired."),
-                (cut, impaired) => format!("{cut} one-way links are cut, {impaired} impaired."),
+                (0, impaired) => format!("{impaired} one-way links are slow or unreliable."),
+                (cut, impaired) => {
+                    format!("{cut} one-way links are cut, and {impaired} slow or unreliable.")
+                }
             },
             Self::Configured(changes) => {
                 let changes = changes
                     .iter()
-                    .map(|(name, value)| format!("{name} is {value}"));
+                    .map(|(name, value)| match Setting::named(name) {
+                        Some(setting) => format!("“{}” ({name}={value})", setting.label),
+                        None => format!("{name}={value}"),
+                    });
                 let changes: Vec<String> = changes.collect();
                 format!("Settings changed: {}.", changes.join(", "))
             }
@@ -452,7 +458,7 @@ mod tests {
                     entries: 1,
                 },
                 "host",
-                "Node 2 salvaged 1 entry from node 1's log.",
+                "Node 2 recovered 1 entry from node 1's disk.",
             ),
             (
                 Occurrence::Links {
@@ -460,7 +466,7 @@ mod tests {
                     impaired: 1,
                 },
                 "link",
-                "2 one-way links are cut, 1 impaired.",
+                "2 one-way links are cut, and 1 slow or unreliable.",
             ),
             (
                 Occurrence::Disk(DiskFault {

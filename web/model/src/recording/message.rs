@@ -156,7 +156,7 @@ impl Message {
             Body::Hello => other(None, "checking in"),
             Body::Snapshot { .. } => other(None, "snapshot"),
             Body::SnapshotAnswer { .. } => other(Some(true), "snapshot reply"),
-            Body::NotMember { .. } => other(Some(false), "not on my list"),
+            Body::NotMember { .. } => other(Some(false), "not a member"),
         };
         content.map(|content| new(0, content)).into_iter().collect()
     }
@@ -233,7 +233,7 @@ fn raft_content(message: &RaftMessage) -> Content {
     };
     match message.kind {
         RaftKind::RequestPreVote => request(PreVote, "could I win?"),
-        RaftKind::RequestPreVoteResponse => reply(PreVote, "you could", "no"),
+        RaftKind::RequestPreVoteResponse => reply(PreVote, "would vote", "no"),
         RaftKind::RequestVote => request(Vote, "vote for me?"),
         RaftKind::RequestVoteResponse => reply(Vote, "yes", "no"),
         RaftKind::Append => match (message.entries.first(), message.entries.last()) {
@@ -243,7 +243,7 @@ fn raft_content(message: &RaftMessage) -> Content {
                 (first.index, last.index),
                 entries_label(first.index, last.index),
             ),
-            _ => request(Append, &format!("commit {}", message.commit)),
+            _ => request(Append, &format!("{} is committed", message.commit)),
         },
         // With an empty response, raft-rs tells a leader of an earlier term that it is out of date.
         RaftKind::AppendResponse if agrees && index == 0 => (
@@ -252,14 +252,19 @@ fn raft_content(message: &RaftMessage) -> Content {
             NO_ENTRIES,
             format!("no, term {}", message.term),
         ),
-        RaftKind::AppendResponse if agrees => {
-            (Append, Some(true), (index, index), format!("have {index}"))
-        }
-        RaftKind::AppendResponse => reply(Append, "", &format!("lack {index}")),
+        RaftKind::AppendResponse if agrees => (
+            Append,
+            Some(true),
+            (index, index),
+            format!("stored {index}"),
+        ),
+        RaftKind::AppendResponse => reply(Append, "", &format!("no match at {index}")),
         RaftKind::Heartbeat if !message.is_heartbeat() => request(Read, "still leader?"),
-        RaftKind::HeartbeatResponse if !message.is_heartbeat() => reply(Read, "you are", "no"),
+        RaftKind::HeartbeatResponse if !message.is_heartbeat() => {
+            reply(Read, "yes, still leader", "no")
+        }
         RaftKind::Heartbeat => request(Heartbeat, "heartbeat"),
-        RaftKind::HeartbeatResponse => reply(Heartbeat, "here", "here"),
+        RaftKind::HeartbeatResponse => reply(Heartbeat, "heartbeat reply", "heartbeat reply"),
         RaftKind::Snapshot => request(Other, "snapshot"),
         RaftKind::ReadIndex => request(Other, "what is committed?"),
         RaftKind::ReadIndexResp => reply(Other, &format!("up to {index}"), "no"),

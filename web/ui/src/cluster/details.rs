@@ -16,7 +16,7 @@ pub fn DetailsButton(details: RwSignal<bool>) -> impl IntoView {
             data-testid="details"
             aria-expanded=move || details.get().to_string()
             aria-controls=format!("{MAP_DETAILS} {LOGS_DETAILS} {DIAGRAM_DETAILS}")
-            title="Heartbeats, match and next, zoom, pictures"
+            title="Shows heartbeats, the leader's match and next indexes, and more controls"
             on:click=move |_| details.update(|it| *it = !*it)
         >
             "Details"

@@ -113,7 +113,7 @@ pub fn PanelFrame(
                         .then(|| {
                             view! {
                                 <p class="live-only" data-testid=format!("{id}-live")>
-                                    "This is about the live cluster, not the saved run."
+                                    "This is about the live cluster, not the recording."
                                 </p>
                             }
                         })

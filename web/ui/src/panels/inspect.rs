@@ -24,7 +24,7 @@ pub fn Inspect(
     let links = || {
         view! {
             <p class="live-only" hidden=move || !shown.viewing.get()>
-                "These are the links of the live cluster, not of the saved run."
+                "These are the links of the live cluster, not of the recording."
             </p>
             <LinkList controls viewing=shown.viewing />
         }

@@ -379,7 +379,7 @@ impl<'a> Painter<'a> {
         let class = format!("{class}{}", self.emphasis(first));
         let mut message = arrow.message.clone();
         if arrow.is_retry {
-            message.label.insert_str(0, "again: ");
+            message.label.insert_str(0, "retry: ");
         } else if self.is_stale_vote(&arrow) {
             message.label = format!("term {}: {}", message.term, message.label);
         } else if self.x(from) < NAMES && message.is_about_votes() && message.agrees.is_none() {

@@ -140,7 +140,7 @@ fn a_request_that_is_sent_again_says_so() {
     }
     let texts = read(&view(&script)).1;
     assert_eq!(
-        ["put a", "again: put a"].map(|text| count(&texts, text)),
+        ["put a", "retry: put a"].map(|text| count(&texts, text)),
         [2, 1]
     );
 }
@@ -156,7 +156,7 @@ fn a_focus_marks_a_retry_whose_first_attempt_is_left_out() {
     let focus = Focus::on_entry(&script.history, 5);
     let mut view = view(&script);
     (view.filter.focus, view.filter.only_focus) = (Some(&focus), true);
-    assert!(view.draw().svg.contains("again: put a"));
+    assert!(view.draw().svg.contains("retry: put a"));
 }
 
 #[test]

@@ -48,7 +48,7 @@ pub fn sentence(point: &Point) -> String {
             }
             NodeEvent::Removed { index } => format!("learns of its removal at index {index}"),
             NodeEvent::Salvaged { leader } => {
-                format!("reads entries from node {leader}'s disk (salvage)")
+                format!("reads entries from the disk of node {leader}, the old leader")
             }
         },
         What::Started => match point.detail.as_deref() {
@@ -60,13 +60,15 @@ pub fn sentence(point: &Point) -> String {
         },
         What::Changed => "goes on".to_owned(),
         What::Wiped => "loses its disk, which is wiped".to_owned(),
-        What::Ended(_) => "ends".to_owned(),
+        What::Ended(Ending::Crashed) => "crashes".to_owned(),
+        What::Ended(Ending::TabClosed) => "crashes with its tab".to_owned(),
+        What::Ended(_) => "goes down".to_owned(),
         What::Paused if is_paused(point) => "is paused".to_owned(),
-        What::Paused => "continues".to_owned(),
+        What::Paused => "is resumed".to_owned(),
         What::Became => match role {
             Role::Leader => format!("leads in term {term}"),
             Role::Candidate => format!("is a candidate in term {term}"),
-            Role::Precandidate => "asks whether it could win an election".to_owned(),
+            Role::Precandidate => "is looking for votes (pre-vote)".to_owned(),
             _ if vote != 0 => format!("is in term {term} and has voted for node {}", name(vote)),
             _ => format!("is in term {term}"),
         },

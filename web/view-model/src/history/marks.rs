@@ -162,7 +162,7 @@ impl Mark {
             // A new node has nothing to start from.
             What::Started if point.state?.term > 1 => (MarkKind::Started, "started"),
             What::Paused if point.state?.state == State::Paused => (MarkKind::Paused, "was paused"),
-            What::Ended(Ending::Crashed) => (MarkKind::Crashed, "was crashed"),
+            What::Ended(Ending::Crashed) => (MarkKind::Crashed, "crashed"),
             What::Ended(Ending::TabClosed) => (MarkKind::TabClosed, "crashed with its tab"),
             What::Ended(Ending::Unknown) => (MarkKind::Stopped, "went down"),
             What::Ended(Ending::Stopped) => (MarkKind::Stopped, "stopped"),

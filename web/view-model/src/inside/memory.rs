@@ -201,9 +201,9 @@ pub fn why_empty(node: &NodeStatus, ending: Ending) -> &'static str {
         }
         (Some(Code::StorageFull), _) => "The node stopped, because it couldn't store a record.",
         (Some(Code::LostEpoch), _) => {
-            "The host stopped, because a newer host has opened its database."
+            "The worker stopped, because a newer worker has opened its database."
         }
-        (Some(Code::LockLost), _) => "The host stopped, because another one took its lock.",
+        (Some(Code::LockLost), _) => "The worker stopped, because another one took its lock.",
         (_, Ending::Crashed) => "The node has crashed.",
         (_, Ending::Stopped) => "The node was stopped.",
         _ => "The node doesn't run.",

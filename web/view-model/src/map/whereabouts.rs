@@ -53,7 +53,7 @@ pub fn words(state: State, home: &Home, viewing: bool) -> String {
         (_, true, name) => format!("this tab ({name})"),
         // Saved before tabs had names, or reported by a tab without one.
         (_, _, PLACE) => "simulation".to_owned(),
-        (_, false, "") if viewing => "then".to_owned(),
+        (_, false, "") if viewing => "a tab".to_owned(),
         (_, false, "") => "another tab".to_owned(),
         (_, false, name) => format!("tab {name}"),
     }
@@ -94,7 +94,7 @@ mod tests {
     fn no_tab_of_a_saved_run_is_this_one() {
         let saved = |tab| words(State::Running, &home(true, tab), true);
         assert_eq!(saved("A"), "tab A");
-        assert_eq!(saved(""), "then");
+        assert_eq!(saved(""), "a tab");
     }
 
     #[test]

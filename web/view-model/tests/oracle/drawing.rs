@@ -74,7 +74,7 @@ fn has_class(element: Node<'_, '_>, class: &str) -> bool {
 /// The arrow that passes nearest to a label is of a message with these words.
 fn check_arrow(label: Node<'_, '_>) -> Result<(), String> {
     let [x, baseline] = ["x", "y"].map(|axis| number(label, axis).unwrap_or(0.0));
-    // Without "again: " or "term 3: ".
+    // Without "retry: " or "term 3: ".
     let text = label.text().unwrap_or_default();
     let text = text.split_once(": ").map_or(text, |(_, text)| text);
     let passes = |arrow: Node<'_, '_>| {

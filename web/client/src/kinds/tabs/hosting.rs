@@ -56,15 +56,12 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
         } else if record.removed.contains(&id) {
             peers.page.notices.add(
                 Cause::Error(Code::Removed),
-                &format!(
-                    "The address says host={id}. {}",
-                    ApiError::removed(id).message
-                ),
+                &format!("The URL says host={id}. {}", ApiError::removed(id).message),
             );
         } else {
             peers.page.notices.add(
                 Cause::Error(Code::NoSuchNode),
-                &format!("The address says host={id}, but the cluster has no node {id}."),
+                &format!("The URL says host={id}, but the cluster has no node {id}."),
             );
         }
     }

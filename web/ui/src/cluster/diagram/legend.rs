@@ -32,7 +32,7 @@ const SHAPES: [(&str, &str, &str); 6] = [
     (
         r#"<path class="bad" d="M3 2l8 8m0-8l-8 8"/>"#,
         "lost",
-        "A message is lost, or a node ends",
+        "A message is lost, or a node goes down",
     ),
 ];
 

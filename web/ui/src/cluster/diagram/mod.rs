@@ -63,10 +63,10 @@ pub fn Diagram(
         match () {
             () if is_unknown => "This entry's messages weren't recorded",
             () if drawing.with(|it| it.has_gap && it.has_fold) => {
-                "Dotted: not recorded. Double line: repeated campaigns"
+                "Dotted: not recorded. Double line: repeated elections"
             }
             () if drawing.with(|it| it.has_gap) => "Dotted: too many messages to record",
-            () if drawing.with(|it| it.has_fold) => "Double line: repeated campaigns",
+            () if drawing.with(|it| it.has_fold) => "Double line: repeated elections",
             () if !shown.capabilities.control && !shown.viewing.get() => {
                 "etcd doesn't report its messages"
             }

@@ -46,9 +46,9 @@ pub fn Disk(
                     class="owner"
                     data-testid="disk-owner"
                     class:contested=move || old_epoch.get().is_some()
-                    title="Each start raises the epoch. Only the host with the newest epoch may write"
+                    title="Each start raises the epoch. Only the worker with the newest epoch may write"
                 >
-                    {move || old_epoch.get().map(|epoch| view! { <s>{format!("old host: epoch {epoch}")}</s> })}
+                    {move || old_epoch.get().map(|epoch| view! { <s>{format!("old worker: epoch {epoch}")}</s> })}
                     {move || {
                         picture.read().disk_epoch.map(|epoch| view! { <span>{format!("owner: epoch {epoch}")}</span> })
                     }}

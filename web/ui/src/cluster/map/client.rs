@@ -30,7 +30,7 @@ impl Outcome {
     fn look(self) -> (&'static str, &'static str) {
         match self {
             Self::Waiting => ("waiting", "warn"),
-            Self::Saved => ("saved", "good"),
+            Self::Saved => ("committed", "good"),
             Self::Answered => ("answered", "good"),
             Self::Failed => ("failed", "bad"),
             Self::Unknown => ("outcome unknown", "bad"),

@@ -30,6 +30,15 @@ const KINDS: [&str; 9] = [
     "page",
 ];
 
+/// What the page calls a kind of event.
+fn kind_label(kind: &str) -> &str {
+    match kind {
+        "host" => "worker",
+        "conf" => "members",
+        other => other,
+    }
+}
+
 #[component]
 pub fn Events(player: Player, client: Client) -> impl IntoView {
     // `None` shows all events. Node 0 is the page itself.
@@ -90,7 +99,7 @@ pub fn Events(player: Player, client: Client) -> impl IntoView {
                             }
                         >
                             <option value="all">"all"</option>
-                            {KINDS.map(|k| view! { <option value=k>{k}</option> }).collect_view()}
+                            {KINDS.map(|kind| view! { <option value=kind>{kind_label(kind)}</option> }).collect_view()}
                         </select>
                     </label>
                 </div>
@@ -135,7 +144,7 @@ fn Row(player: Player, client: Client, event: Arc<Event>, now: RwSignal<f64>) ->
                 <time>{when}</time>
             </button>
             <span class="from">{who}</span>
-            <span class="kind">{event.kind.name()}</span>
+            <span class="kind">{kind_label(event.kind.name())}</span>
             <span class="text">{isolated(&event.text)}</span>
         </li>
     }

@@ -28,7 +28,7 @@ pub fn RunBar(player: Player) -> impl IntoView {
             {move || player.reading.get()}
         </p>
         <Show when=move || player.shown.viewing.get()>
-            <div class="run" role="region" aria-label="A saved run is shown" data-testid="run">
+            <div class="run" role="region" aria-label="A file is shown" data-testid="run">
                 <p>
                     <strong role="status" data-testid="run-about">
                         {about}
@@ -55,11 +55,11 @@ pub fn RunBar(player: Player) -> impl IntoView {
 
 fn words(run: &Run) -> String {
     if let Some(verdict) = &run.verdict {
-        return format!("The run in {}: {}.", run.about.cluster, verdict.size);
+        return format!("The trace in {}: {}.", run.about.cluster, verdict.size);
     }
     let (from, to) = run.span_ms();
     format!(
-        "A saved run of cluster {}, from {} to {}.",
+        "A recording of cluster {}, from {} to {}.",
         run.about.cluster,
         day_and_time(from),
         time_of_day(to)

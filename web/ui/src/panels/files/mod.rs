@@ -77,7 +77,7 @@ pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
         let cluster = client.cluster();
         action.run_anyway(async move {
             open::open(&cluster, &chosen).await?;
-            Ok(Said::from("The run is shown.".to_owned()))
+            Ok(Said::from("The file is shown.".to_owned()))
         });
     };
     // Clears messages about a saved run once it is closed.
@@ -92,22 +92,22 @@ pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
     let since = time_of_day(since.unwrap_or_else(clock::wall_ms));
     view! {
         <div class="item" role="group" aria-labelledby="runs-title">
-            <h3 id="runs-title">"This run"</h3>
+            <h3 id="runs-title">"The recording"</h3>
             <p class="hint">{format!("Saves what this page has seen since {since}, including keys and values.")}</p>
-            <p class="hint">"You can also open or drop the run of another Raft to check it."</p>
+            <p class="hint">"You can also open or drop a trace that another Raft has printed, to check it."</p>
             <div class="acts">
                 <button type="button" data-testid="save-run" on:click=save aria-disabled=move || action.disabled()>
-                    "Save this run"
+                    "Save recording"
                 </button>
                 <button type="button" data-testid=Control::OpenRun.test_id() on:click=choose>
-                    "Open a run"
+                    "Open a recording or trace"
                 </button>
                 <input
                     type="file"
                     multiple
                     hidden
                     data-testid="run-file"
-                    aria-label="A saved run"
+                    aria-label="A recording or a trace"
                     node_ref=file
                     on:change=open
                 />

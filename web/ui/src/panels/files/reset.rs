@@ -125,7 +125,7 @@ pub fn ResetScreen(reset: RwSignal<Option<Stage>>) -> impl IntoView {
                 hidden=move || !over.get()
                 on:click=reload
             >
-                "Start again"
+                "Reload the page"
             </button>
         </dialog>
     }

@@ -66,12 +66,12 @@ pub fn RoomPanel(client: Client, shown: Shown) -> impl IntoView {
                 <h2 id="room-title" tabindex="-1">
                     "Join the same Wi-Fi, then scan or type this"
                 </h2>
-                <img src=format!("room/invitation.svg?room={code}") alt="The address as a QR code" />
+                <img src=format!("room/invitation.svg?room={code}") alt="The URL as a QR code" />
                 <p class="data address" translate="no" data-testid="room-url">
                     {url}
                 </p>
                 <p class="hint">
-                    "Nothing is encrypted. If the address doesn't load, check the firewall or use a phone's hotspot."
+                    "Nothing is encrypted. If the URL doesn't load, check the firewall or use a phone's hotspot."
                 </p>
             </div>
             <Devices client shown room />
@@ -93,7 +93,7 @@ pub fn RoomReset(client: Client) -> impl IntoView {
     view! {
         <section aria-labelledby="reset-title">
             <h2 id="reset-title">"Reset the room"</h2>
-            <p>"The teacher can start an empty cluster at the same address."</p>
+            <p>"The teacher can start an empty cluster at the same URL."</p>
             <label class="check">
                 <input type="checkbox" data-testid="room-reset-sure" bind:checked=is_sure />
                 <span>"Delete all keys and nodes, on all devices"</span>

@@ -49,9 +49,11 @@ impl Reader<'_> {
             .entries
             .map(|(first, last)| (from_1(first), from_1(last)));
         let (kind, request, yes) = match (call.kind, entries) {
-            (CallKind::PreVote, _) => {
-                (MessageKind::PreVote, "could I win?".to_owned(), "you could")
-            }
+            (CallKind::PreVote, _) => (
+                MessageKind::PreVote,
+                "could I win?".to_owned(),
+                "would vote",
+            ),
             (CallKind::Vote, _) => (MessageKind::Vote, "vote for me?".to_owned(), "yes"),
             (CallKind::Append, Some((first, last))) => {
                 (MessageKind::Append, entries_label(first, last), "ok")

@@ -18,7 +18,7 @@ use view_model::run::trace;
 use view_model::text::node_names;
 
 /// Why a file can't be opened.
-const NO_TRACE: &str = "The file is not a run. In the run of another Raft, each line has a message, or a JSON object like {\"id\": 1, \"state\": \"leader\", \"currentTerm\": 2}.";
+const NO_TRACE: &str = "The file is neither a recording nor a trace. In the trace of another Raft, each line has a message, or a JSON object like {\"id\": 1, \"state\": \"leader\", \"currentTerm\": 2}.";
 /// For how many milliseconds a run is read before the page gets a turn, and how many lines are read
 /// between two looks at the clock.
 const TURN_MS: f64 = 100.0;
@@ -124,7 +124,7 @@ impl Player {
         let name = |path: &String| path.rsplit('/').next().unwrap_or_default().to_owned();
         let mut files = Vec::new();
         let mut goes_on = false;
-        self.reading.set(Some("Reading the run…".to_owned()));
+        self.reading.set(Some("Reading the trace…".to_owned()));
         for path in paths {
             let (bytes, more) = linked_file::part(path, 0)
                 .await
@@ -176,7 +176,7 @@ impl Player {
                         is_open = true;
                     }
                     (Err(why), _) if !goes_on => return Err(why),
-                    (Err(_), _) => self.reading.set(Some("Reading the run…".to_owned())),
+                    (Err(_), _) => self.reading.set(Some("Reading the trace…".to_owned())),
                 }
             }
             if !goes_on || is_open && !self.shown.foreign.get_untracked() {
