@@ -9,7 +9,7 @@ pub use self::codes::{EventCode, EventKind};
 use crate::api::faults::{DiskFault, FaultyLink, Stored};
 use crate::api::status::Role;
 use crate::archive::ArchiveState;
-use crate::settings::Setting;
+use crate::settings::{Setting, labels};
 use crate::{ApiError, Code};
 
 /// Something that happened to a node, or in a page.
@@ -378,7 +378,7 @@ impl Occurrence {
                 let changes = changes
                     .iter()
                     .map(|(name, value)| match Setting::named(name) {
-                        Some(setting) => format!("“{}” ({name}={value})", setting.label),
+                        Some(setting) => format!("“{}” ({name}={value})", labels::label(setting)),
                         None => format!("{name}={value}"),
                     });
                 let changes: Vec<String> = changes.collect();

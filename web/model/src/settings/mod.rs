@@ -4,6 +4,7 @@ pub mod activity;
 pub mod address;
 mod behaviour;
 pub mod change;
+pub mod labels;
 pub mod layers;
 pub mod merged;
 mod rules;

@@ -60,7 +60,7 @@ impl From<String> for Said {
 }
 
 /// Why actions are refused while a saved run is shown.
-const REASON: &str = "A saved run can't be changed. Go back to the live cluster first.";
+const REASON: &str = "A recording can't be changed. Go back to the live cluster first.";
 
 /// What the page shows, if not the present. The page provides it as a context.
 #[derive(Clone, Copy)]

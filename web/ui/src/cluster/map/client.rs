@@ -33,7 +33,7 @@ impl Outcome {
             Self::Saved => ("committed", "good"),
             Self::Answered => ("answered", "good"),
             Self::Failed => ("failed", "bad"),
-            Self::Unknown => ("outcome unknown", "bad"),
+            Self::Unknown => ("got no answer", "warn"),
         }
     }
 }
