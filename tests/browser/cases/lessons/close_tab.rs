@@ -7,7 +7,7 @@ use crate::header::Header;
 use view_model::summary::Absence;
 
 /// The most controls and words on the first screen.
-const FIRST_SCREEN_MAX: (usize, usize) = (36, 95);
+const FIRST_SCREEN_MAX: (usize, usize) = (36, 110);
 
 /// Lists what people can press and read. Numbers and signs aren't words.
 const FIRST_SCREEN: &str = "
@@ -87,12 +87,13 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     let old = status.leader;
     ensure!(!tab.hosts(old).await?, "the new tab has the leader");
 
-    // The replay also opens on a slow machine, and stays open.
+    // The replay is also offered on a slow machine, and stays open.
     tab.execute(SLOW_AFTER_CLICK).await?;
     tab.allow_replays().await?;
     tab.press(&format!("close-tab-{old}")).await?;
     tab.until("the('step-2').matches('.done')").await?;
     tab.execute("await slowFrame()").await?;
+    tab.press("step-replay").await?;
     crate::views::same_moment::replay_waits(&tab).await?;
     tab.claims(
         "replay",
@@ -161,6 +162,59 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
         Ok(())
     })
     .await
+}
+
+/// No replay opens by itself, the tour has as many steps as it promises, and it keeps the visitor's own value. Its last button
+/// names the next lesson.
+pub async fn tour_takes_at_most_ten_presses(case: &Case) -> Result<()> {
+    let mut tab = case.open("main", "").await?;
+    tab.healthy(3).await?;
+    tab.put("greeting", "mine").await?;
+    tab.allow_replays().await?;
+    let mut presses = 0;
+    let mut press = async |tab: &Tab, button: &str| {
+        presses += 1;
+        tab.press(button).await
+    };
+    press(&tab, "guide-me").await?;
+    tab.until(&format!(
+        "{ASKS_FOR_PUT} && the('key').value === 'greeting2'"
+    ))
+    .await?;
+    tab.says("guide", "Step 1 of 4").await?;
+    press(&tab, "next-it").await?;
+    tab.until(&format!("{EXPLAINS} && the('step-replay')"))
+        .await?;
+    press(&tab, "next-it").await?;
+    for _ in 0..2 {
+        tab.until(OFFERS_TAB).await?;
+        let before = case.browser.windows().await?;
+        press(&tab, "next-it").await?;
+        tab = case.opened_tab(&before).await?;
+        tab.allow_replays().await?;
+    }
+    tab.until(ASKS_TO_CLOSE).await?;
+    let leader = tab.status().await?.leader;
+    press(&tab, &format!("close-tab-{leader}")).await?;
+    tab.until(&format!("{EXPLAINS} && the('step-replay')"))
+        .await?;
+    press(&tab, "next-it").await?;
+    tab.until(&format!(
+        "{ASKS_FOR_PUT} && the('key').value === 'greeting3'"
+    ))
+    .await?;
+    tab.says("guide", "Step 4 of 4").await?;
+    press(&tab, "next-it").await?;
+    tab.until(EXPLAINS).await?;
+    press(&tab, "next-it").await?;
+    holds(&tab).await?;
+    ensure!(presses <= 10, "{presses} presses");
+    tab.ensure_value("greeting", "mine").await?;
+    tab.says("next-experiment", "three or five").await?;
+    tab.says("next-effect", "replaces").await?;
+    tab.press("next-experiment").await?;
+    tab.until("location.search.includes('story=three-or-five')")
+        .await
 }
 
 /// The × of a crashed node's tab also works in a tab that was opened after the crash.

@@ -245,6 +245,7 @@ pub async fn replay_in_a_late_tab(case: &Case) -> Result<()> {
     last.close().await?;
     first.leader_other_than(&[own]).await?;
     first.execute("setTimeout(() => { delete document.hidden; document.dispatchEvent(new Event('visibilitychange')) }, 2000)").await?;
+    first.press("step-replay").await?;
     first
         .claims("replay", &format!("LeaderLost {{ node: {own}"))
         .await

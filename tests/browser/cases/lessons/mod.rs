@@ -26,6 +26,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, course::lesson_hands_nodes_over).quick(),
     entry!(CHROMIUM, wrong_steps::experiments_gone_astray),
     entry!(CHROMIUM, wrong_steps::wrong_tab_closed),
+    entry!(CHROMIUM, close_tab::tour_takes_at_most_ten_presses),
     entry!(CHROMIUM, close_tab::close_the_tab_of_a_crashed_node),
     entry!(CHROMIUM, close_tab::nodes_end_together_with_their_tab),
     entry!(CHROMIUM, wrong_steps::first_button_on_a_phone),

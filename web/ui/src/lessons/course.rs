@@ -53,8 +53,6 @@ pub struct Place {
     pub number: usize,
     pub count: usize,
     pub next: Option<String>,
-    /// The topic of that lesson.
-    pub next_topic: Option<String>,
 }
 
 impl Place {
@@ -72,9 +70,6 @@ impl Place {
                 number,
                 count: topic.path.len(),
                 next: next.cloned(),
-                next_topic: next
-                    .and_then(|next| course.place(next))
-                    .map(|(topic, _)| topic.title.clone()),
             })
         });
         Effect::new(move |_| {

@@ -54,6 +54,11 @@ impl Replay {
         self.0.replay.read().offered
     }
 
+    /// The step of the tour that the offered replay is about.
+    pub fn offering_step(self) -> Option<usize> {
+        self.0.replay.read().offering_step
+    }
+
     /// The label of a button that starts the replay that is offered.
     pub fn verb(self) -> &'static str {
         match self.offered() {

@@ -106,6 +106,8 @@ pub struct Lesson {
     pub explains: bool,
     /// Whether its replays don't open by themselves: the course has shown them already, or there would be too many.
     pub skips_replays: bool,
+    /// Whether it is the tour. That must stay short, so its steps only offer their replays.
+    pub is_tour: bool,
     pub highlighted: Vec<Control>,
 }
 

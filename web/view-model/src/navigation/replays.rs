@@ -50,6 +50,7 @@ pub struct Replay {
 pub struct Replays {
     pub(super) pending: PendingReplays,
     offered: Option<Replay>,
+    offering_step: Option<usize>,
     /// The replay that was opened last, and the index of its current scene.
     opened: Option<(Replay, usize)>,
     is_playing: bool,
@@ -62,6 +63,11 @@ impl Replays {
     /// What the replay is about that the visitor can open.
     pub fn offered(&self) -> Option<Topic> {
         self.offered.as_ref().map(|replay| replay.topic)
+    }
+
+    /// The step of the running tour that the offered replay is about. The guide shows a button for the replay there.
+    pub fn offering_step(&self) -> Option<usize> {
+        self.offering_step.filter(|_| self.offered.is_some())
     }
 
     /// The replay that was opened last, and the index of its current scene.
@@ -96,6 +102,7 @@ impl Replays {
         }
         let scenes = scenes.into_iter().map(Arc::new).collect();
         self.offered = Some(Replay { topic, scenes });
+        self.offering_step = None;
         true
     }
 }
@@ -177,17 +184,20 @@ impl Navigation {
         {
             self.results.announce(failover, &self.facts);
         }
-        if self.replays.offer(topic, scenes)
-            && pending.is_awaited
-            && self.opens_by_itself(topic, page)
-        {
+        if !self.replays.offer(topic, scenes) || !pending.is_awaited {
+            return;
+        }
+        let lesson = &self.facts.lesson;
+        if lesson.is_tour {
+            self.replays.offering_step = lesson.is_running.then_some(lesson.step);
+        } else if self.opens_by_itself(topic, page) {
             self.replays.has_opened_a_write |= topic == Topic::Write;
             self.open_replay(Opening::Automatic, page);
         }
     }
 
-    /// Only lessons open replays by themselves: each election, and the first write. Elsewhere, visitors want to see their
-    /// value arrive, and the page only offers the replay.
+    /// Only lessons other than the tour open replays by themselves: each election, and the first write. Elsewhere, visitors
+    /// want to see their value arrive, and the page only offers the replay.
     fn opens_by_itself(&self, topic: Topic, page: &dyn Page) -> bool {
         let Facts { lesson, .. } = &self.facts;
         let is_expected = match topic {
@@ -216,6 +226,9 @@ impl Navigation {
             is_playing,
             ..
         } = self.replays;
+        if !lesson.is_running {
+            self.replays.offering_step = None;
+        }
         let has_lost_node = cluster.running < before.cluster.running;
         let has_election =
             (cluster.leader, cluster.term) != (before.cluster.leader, before.cluster.term);

@@ -43,6 +43,22 @@ pub fn follow_lesson(event: &MouseEvent, client: Client, shown: Shown) {
     }
 }
 
+/// Says what [`open_lesson`] does to the cluster that this tab shows.
+pub fn effect_on_cluster(client: Client, shown: Shown) -> &'static str {
+    if shown.capabilities.disks && !shown.viewing.get() {
+        "The next page replaces this cluster in this tab. The cluster keeps its data."
+    } else if is_lesson_simulation(client, shown) || is_framed() {
+        "The next page replaces what this tab shows now."
+    } else {
+        "The next page opens in a new tab."
+    }
+}
+
+/// Whether the cluster is a simulation that was opened for an experiment. Nobody needs it afterwards.
+fn is_lesson_simulation(client: Client, shown: Shown) -> bool {
+    shown.capabilities.time && client.cluster().page.settings().experiment.is_some()
+}
+
 /// The course stays in one tab, so other tabs get this one's nodes.
 pub fn open_lesson(address: String, client: Client, shown: Shown) {
     if IS_OPENING.replace(true) {
@@ -55,7 +71,7 @@ pub fn open_lesson(address: String, client: Client, shown: Shown) {
     remember_home(client, shown);
     let cluster = client.cluster();
     if !shown.capabilities.disks || shown.viewing.get_untracked() {
-        return finish(shown.capabilities.time && cluster.page.settings().experiment.is_some());
+        return finish(is_lesson_simulation(client, shown));
     }
     spawn_local(async move {
         let hand_over = async { cluster.control().ok()?.nodes.hand_over().await.ok() };

@@ -9,6 +9,7 @@ pub mod pointer;
 mod prediction;
 mod simulated;
 pub mod terms;
+mod tour;
 mod trial;
 mod welcome;
 

@@ -43,6 +43,7 @@ pub struct Navigation {
 #[derive(Clone, Default, PartialEq)]
 pub struct ReplayState {
     pub offered: Option<Topic>,
+    pub offering_step: Option<usize>,
     /// The scenes of the replay that was opened last, and the index of the current one.
     pub scenes: Vec<Arc<Scene>>,
     pub index: usize,
@@ -118,6 +119,7 @@ impl Navigation {
             .unwrap_or_default();
         let replay = ReplayState {
             offered: replays.offered(),
+            offering_step: replays.offering_step(),
             scenes,
             index,
             is_playing: replays.is_playing(),

@@ -244,6 +244,31 @@ fn a_later_request_keeps_an_earlier_write_from_opening() {
 }
 
 #[test]
+fn the_tour_only_offers_its_replays() {
+    let mut tab = Tab::in_lesson();
+    tab.change(|page| page.facts.lesson.is_tour = true);
+    let offering_step = |tab: &Tab| tab.navigation.replays().offering_step();
+    tab.write();
+    tab.wait(500);
+    assert_eq!(
+        (tab.offered(), tab.scene(), offering_step(&tab)),
+        (Some(Topic::Write), None, Some(0))
+    );
+
+    tab.change(|page| page.facts.lesson.step = 2);
+    tab.fail_over();
+    tab.wait(500);
+    assert_eq!(
+        (tab.offered(), tab.scene(), offering_step(&tab)),
+        (Some(Topic::Election), None, Some(2))
+    );
+
+    // The same step of the next run must not offer this election.
+    tab.change(|page| page.facts.lesson.is_running = false);
+    assert_eq!(offering_step(&tab), None);
+}
+
+#[test]
 fn no_earlier_replay_passes_for_one_that_is_missing() {
     let causes: [fn(&mut FakePage); 3] = [
         |page| page.lacks_recording = true,

@@ -4,15 +4,16 @@ use leptos::prelude::*;
 
 use crate::cluster::controls::Controls;
 use crate::lessons::course::Place;
-use crate::lessons::guide::GuideState;
 use crate::lessons::guide::leave::open_lesson;
 use crate::lessons::guide::obstacle::{Help, Obstacle};
 use crate::lessons::guide::trial::{Phase, Trial};
+use crate::lessons::guide::{GuideState, tour};
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::control::find;
 use client::experiments::Experiment;
 use leptos::html;
+use leptos::task::spawn_local;
 use leptos::web_sys::{HtmlElement, MouseEvent};
 use view_model::navigation::control::Control;
 use wasm_bindgen::JsCast;
@@ -31,13 +32,8 @@ pub fn Buttons(
     is_stalled: Memo<bool>,
 ) -> impl IntoView {
     let (phase, obstacle) = (trial.phase, trial.obstacle);
+    let next_label = super::next::label(trial, course, next.as_ref());
     let next = StoredValue::new(next);
-    // A room stays with its experiments.
-    let place = move || {
-        course
-            .get()
-            .filter(|_| shown.capabilities.disks || shown.capabilities.time)
-    };
     // The label of the button that takes the step that waits for a person, if it has one.
     let own_button = Memo::new(move |_| {
         let label = trial
@@ -58,6 +54,13 @@ pub fn Buttons(
                 Control::parse_all(&now.at) == [Control::WriteButton] && !now.is_detour
             })
     });
+    if trial.experiment.read_value().id == tour::id(shown) {
+        Effect::new(move |_| {
+            if puts.get() {
+                spawn_local(tour::offer_unused_key(client, shown));
+            }
+        });
+    }
     // Browsers open only one tab for each press.
     let opens_tabs = trial.experiment.read_value().portable;
     let is_stoppable = trial.experiment.read_value().stoppable;
@@ -83,9 +86,7 @@ pub fn Buttons(
                 None => "Start",
             },
             Phase::Announces => "Show me",
-            Phase::Over if place().is_some() => "Continue",
-            Phase::Over if next.with_value(Option::is_some) => "Next experiment",
-            Phase::Over => "More to learn",
+            Phase::Over => return next_label.get(),
             _ => "Next",
         };
         words.to_owned()
@@ -113,7 +114,7 @@ pub fn Buttons(
         },
         Phase::Explains if is_held.get_untracked() => {}
         Phase::Announces | Phase::Explains => trial.next(),
-        Phase::Over => match (untrack(place), next.get_value()) {
+        Phase::Over => match (course.get_untracked(), next.get_value()) {
             (Some(place), _) => open_lesson(place.next_link(), client, shown),
             (_, Some(next)) => guide.open(Some(next.id), false),
             _ => guide.lists.set(true),
@@ -156,7 +157,7 @@ pub fn Buttons(
         false => phase.get() == Phase::Idle && obstacle.with(must_move) || opens_tabs && !runs(),
     };
     view! {
-        <div class="acts">
+        <div class="acts" class:names-lesson=move || phase.get() == Phase::Over>
             <button
                 type="button"
                 data-testid="step-before"
@@ -179,7 +180,7 @@ pub fn Buttons(
                 on:click=act
                 aria-disabled=move || is_off().then_some("true")
             >
-                {label}
+                <span>{label}</span>
             </button>
             <button
                 type="button"

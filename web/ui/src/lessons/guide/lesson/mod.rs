@@ -1,6 +1,7 @@
 //! An open experiment. It shows one [`step`] at a time, with its [`buttons`].
 
 mod buttons;
+mod next;
 mod step;
 
 use leptos::prelude::*;
@@ -9,9 +10,9 @@ use self::buttons::Buttons;
 use self::step::Now;
 use crate::cluster::controls::Controls;
 use crate::lessons::course::{Place, learn_link};
-use crate::lessons::guide::GuideState;
-use crate::lessons::guide::leave::{follow_lesson, open_lesson};
+use crate::lessons::guide::leave::{effect_on_cluster, follow_lesson, open_lesson};
 use crate::lessons::guide::trial::{Phase, Trial};
+use crate::lessons::guide::{GuideState, tour};
 use crate::panels::copy_link::CopyLink;
 use crate::state::live::{Client, VirtualTime};
 use crate::state::replay::Replay;
@@ -71,10 +72,17 @@ pub fn Lesson(
             </p>
         })
     };
+    // A room stays with its experiments, so it doesn't continue with the course.
+    let can_leave = player.shown.capabilities.disks || player.shown.capabilities.time;
+    let course = Memo::new(move |_| course.get().filter(|_| can_leave));
     let ahead = move || {
-        let place = course.get().filter(|_| it.is_lesson)?;
-        let words = next_in_course(place);
-        Some(view! { <p class="hint">{words}</p> })
+        course.read().is_some().then(|| {
+            view! {
+                <p class="hint ahead" data-testid="next-effect">
+                    {effect_on_cluster(client, player.shown)}
+                </p>
+            }
+        })
     };
 
     // A run that comes from another tab doesn't begin with the first step.
@@ -97,7 +105,8 @@ pub fn Lesson(
         false if it.is_lesson => open_lesson(learn_link(), client, player.shown),
         false => guide.open(None, false),
     };
-    share_progress(guide, trial, runs);
+    let is_tour = it.id == tour::id(player.shown);
+    share_progress(guide, trial, runs, is_tour);
     let replay = Replay::get();
     // What a step has shown is told only after its replay.
     let is_held = Memo::new(move |_| phase.get() == Phase::Explains && replay.is_due());
@@ -212,7 +221,7 @@ fn follow_earlier_steps(trial: Trial, player: Player) -> RwSignal<bool> {
 }
 
 /// Tells the rest of the page what the experiment does, while it is open.
-fn share_progress(guide: GuideState, trial: Trial, runs: Memo<bool>) {
+fn share_progress(guide: GuideState, trial: Trial, runs: Memo<bool>, is_tour: bool) {
     let phase = trial.phase;
     let skips_replays = trial
         .experiment
@@ -228,6 +237,7 @@ fn share_progress(guide: GuideState, trial: Trial, runs: Memo<bool>) {
             asks: matches!(phase.get(), Phase::Asks | Phase::Announces),
             explains: phase.get() == Phase::Explains,
             skips_replays,
+            is_tour,
             highlighted: Control::parse_all(at),
         };
         set_if_changed(guide.lesson, lesson);
@@ -244,23 +254,6 @@ fn share_progress(guide: GuideState, trial: Trial, runs: Memo<bool>) {
         guide.labels.set(Vec::new());
         guide.runs.set(false);
     });
-}
-
-fn next_in_course(place: Place) -> String {
-    place.next_topic.map_or(
-        "That was the last lesson of the course.".to_owned(),
-        |topic| {
-            if topic == place.topic {
-                format!(
-                    "Next: lesson {} of {} in “{topic}”",
-                    place.number + 1,
-                    place.count
-                )
-            } else {
-                format!("Next in the course: {topic}")
-            }
-        },
-    )
 }
 
 /// Says what keeps the experiment from starting. The main button helps.

@@ -7,10 +7,12 @@ use crate::lessons::guide::prediction::{Answers, verdict};
 use crate::lessons::guide::terms::Terms;
 use crate::lessons::guide::trial::{Phase, Trial};
 use crate::state::live::VirtualTime;
+use crate::state::replay::Replay;
 use crate::widgets::linked_text::linked;
 use crate::widgets::signal::set_if_changed;
 use crate::widgets::visible_text::sentence;
 use client::experiments::{Step, Taker};
+use view_model::navigation::replays::ReplayInput;
 use view_model::prediction::is_yes_or_no;
 use view_model::text::glossary::{meaning, split};
 
@@ -90,6 +92,8 @@ pub fn Now(
         (is_done() && !others.is_empty())
             .then(|| terms.mark(&format!("See also: {}", others.join(", ")), &others))
     };
+    let replay = Replay::get();
+    let offers_replay = move || is_done() && replay.offering_step() == Some(at.get());
     view! {
         <div
             class="current-step"
@@ -125,6 +129,16 @@ pub fn Now(
                 {why}
             </p>
         </div>
+        <Show when=offers_replay>
+            <button
+                class="link"
+                type="button"
+                data-testid="step-replay"
+                on:click=move |_| replay.send(ReplayInput::Open)
+            >
+                {move || format!("{} in slow motion", replay.verb())}
+            </button>
+        </Show>
         <p class="terms">{others}</p>
         {terms.definition()}
     }
