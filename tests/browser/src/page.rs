@@ -143,6 +143,25 @@ impl Tab {
         Ok(element.text().await?.replace("\n = ", " = "))
     }
 
+    /// Presses a button that opens a node's window, and returns that window once its node runs.
+    pub async fn press_for_window(&self, name: &str) -> Result<Self> {
+        let before = self.browser.windows().await?;
+        self.press(name).await?;
+        let window = eventually("the window to open", SOON, async || {
+            let mut windows = self.browser.windows().await?.into_iter();
+            let new = windows.find(|window| !before.contains(window));
+            new.context("there is no new window")
+        })
+        .await?;
+        let browser = self.browser.clone();
+        let opened = Self { browser, window };
+        opened.ready().await?;
+        opened
+            .until("/leader|follower/.test(the('own-role')?.textContent)")
+            .await?;
+        Ok(opened)
+    }
+
     /// Waits until an element can be clicked, then clicks it once. If the element moves, this finds it again.
     pub async fn press(&self, name: &str) -> Result<()> {
         eventually(&format!("`{name}` to be clickable"), SOON, async || {

@@ -39,4 +39,5 @@ pub mod summary;
 pub mod term_colours;
 pub mod text;
 pub mod timeline;
+pub mod welcome;
 pub mod write_result;

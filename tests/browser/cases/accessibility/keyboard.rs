@@ -34,7 +34,7 @@ pub async fn experiment_by_keys(case: &Case) -> Result<()> {
     tab.until_focused("key").await?;
     tab.press_key(Key::Escape).await?;
     tab.type_keys("x").await?;
-    tab.until_focused("guide-me").await?;
+    tab.until_focused("side-by-side").await?;
     // *Learn* begins with the story, and the experiments follow.
     tab.focus("experiments").await?;
     tab.press_key(Key::Enter).await?;

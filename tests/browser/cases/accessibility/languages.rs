@@ -239,7 +239,7 @@ async fn forced_colours(tab: &Tab) -> Result<()> {
         const pairs = [
             ['.time .leads', '.time'],
             ['.zooms [aria-pressed=true]', '.zooms [aria-pressed=false]'],
-            ['[data-testid=guide-me]', '[data-testid=put]'],
+            ['.offers .primary', '[data-testid=put]'],
             ['.sample.match', '.logs'],
         ];
         const colour = (part) => getComputedStyle(document.querySelector(part)).backgroundColor;

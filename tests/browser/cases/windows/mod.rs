@@ -2,13 +2,22 @@
 
 mod moves;
 mod screens;
+mod suggestions;
 
+use crate::header::Header;
+use model::api::notice::Cause;
 use tabraft_browser_tests::entry;
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry};
 
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, self::side_by_side).quick(),
+    entry!(CHROMIUM, suggestions::four_presses_show_a_failover),
+    entry!(CHROMIUM, suggestions::three_presses_give_two_leaders),
+    entry!(
+        CHROMIUM,
+        suggestions::closed_windows_leave_no_setting_unmentioned
+    ),
     entry!(CHROMIUM of ALL, self::view_of_a_node),
     entry!(CHROMIUM, self::windows_fail_at_random),
     entry!(CHROMIUM, self::windows_of_a_pair),
@@ -24,12 +33,8 @@ pub const CASES: &[Entry] = &[
 ];
 
 async fn open_window(case: &Case, from: &Tab, button: &str) -> Result<Tab> {
-    let before = case.browser.windows().await?;
-    from.press(button).await?;
-    let window = case.opened_tab(&before).await?;
-    window
-        .until("/leader|follower/.test(the('own-role')?.textContent)")
-        .await?;
+    let window = from.press_for_window(button).await?;
+    case.keep(&window);
     Ok(window)
 }
 
@@ -71,7 +76,8 @@ async fn are_closed(case: &Case, tabs: &[Tab]) -> Result<()> {
     .await
 }
 
-/// The windows work without the first page, the leader's comes back with one press, and one of them takes all nodes back.
+/// The windows work without the first page, the leader's comes back with one press, and one of them takes all nodes back
+/// while a node is down.
 pub async fn side_by_side(case: &Case) -> Result<()> {
     let page = case.open_healthy(3, "&tick_ms=200").await?;
     let mut windows = open_all(case, &page, 3).await?;
@@ -87,14 +93,15 @@ pub async fn side_by_side(case: &Case) -> Result<()> {
     counts_on(&windows[1]).await?;
 
     last.call("crash", json!([leader])).await?;
-    last.force_click("show-cluster").await?;
-    last.press("bring-back").await?;
+    last.shows_badge("degraded").await?;
+    last.press("outside-bring-back").await?;
     are_closed(case, &windows).await?;
     last.sees("all nodes to run here", |status| {
         Ok(status.nodes.iter().all(|node| node.here))
     })
     .await?;
     last.claims("counter", "on=false").await?;
+    last.shows_notices(&[Cause::CounterStopped]).await?;
     last.until("!/host=|view=/.test(location.search) && !window.name && !the('bring-back')")
         .await
 }

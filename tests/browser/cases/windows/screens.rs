@@ -40,23 +40,39 @@ pub async fn windows_on_hidden_screens(case: &Case) -> Result<()> {
 }
 
 /// Zoom, and two rows of windows, leave little space. The fault buttons and the counter stay in view without scrolling.
+/// The counter also does so below a notice.
 pub async fn small_windows_keep_their_controls(case: &Case) -> Result<()> {
     let page = case.open_healthy(3, "&tick_ms=200").await?;
-    let view = case.open("main", "&tick_ms=200&host=3&view=node").await?;
+    // The parameter is invalid, so the window has a notice.
+    let view = case
+        .open(
+            "main",
+            "&tick_ms=200&host=3&view=node&snapshot_entries=many",
+        )
+        .await?;
+    view.until("the('notices').textContent").await?;
     page.healthy(3).await?;
     view.press("keep-writing").await?;
     view.claims("counter", "NoneLost").await?;
-    let is_in_view = "['card-crash-3', 'card-cut-off-3', 'counter'].every((name) => {
+    let is_in_view = ".every((name) => {
         const box = the(name)?.getBoundingClientRect();
-        return box?.width > 0 && box.right <= innerWidth && box.bottom <= innerHeight;
+        const isOnTop = () => the(name).contains(document.elementFromPoint(box.left + box.width / 2, box.bottom - 2));
+        return box?.width > 0 && box.right <= innerWidth && box.bottom <= innerHeight && isOnTop();
     })";
     let has_no_scroll_bars = "document.documentElement.scrollWidth <= innerWidth
         && document.documentElement.scrollHeight <= innerHeight";
-    for (width, height) in [(278, 230), (450, 275), (318, 361), (302, 446), (400, 500)] {
-        view.on_screen(Screen::new(width, height, false)).await?;
-        view.until(&format!("{is_in_view} && {has_no_scroll_bars}"))
-            .await
-            .with_context(|| format!("in {width} × {height} pixels"))?;
-    }
-    Ok(())
+    let shows_on_all_screens = async |names: &str| {
+        for (width, height) in [(278, 230), (450, 275), (318, 361), (302, 446), (400, 500)] {
+            view.on_screen(Screen::new(width, height, false)).await?;
+            view.until(&format!("{names}{is_in_view} && {has_no_scroll_bars}"))
+                .await
+                .with_context(|| format!("in {width} × {height} pixels"))?;
+        }
+        anyhow::Ok(())
+    };
+    shows_on_all_screens("['counter']").await?;
+    view.execute("document.querySelector('.notice button').click()")
+        .await?;
+    shows_on_all_screens("['card-crash-3', 'card-cut-off-3', 'counter', 'outside-bring-back']")
+        .await
 }

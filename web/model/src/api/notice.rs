@@ -31,6 +31,10 @@ pub enum Cause {
     Room,
     /// *Keep writing* has no ledger or no timer.
     Counter,
+    /// Going back to one page has switched *Keep writing* off.
+    CounterStopped,
+    /// The windows' experiment with two leaders switches check quorum off, and the windows were closed in that state.
+    CheckQuorumOff,
     /// This member could not be started.
     Start(u64),
 }

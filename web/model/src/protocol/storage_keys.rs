@@ -49,6 +49,11 @@ pub mod local {
         format!("tabraft.written/{cluster}")
     }
 
+    /// The experiment that the nodes' windows suggest now. Without this key, they suggest the first one.
+    pub fn suggestion(cluster: &str) -> String {
+        of_cluster(cluster) + "suggestion"
+    }
+
     /// These keys sort by age.
     pub fn row((started_ms, place): RowId) -> String {
         format!("{ROW}{started_ms}.{place:03}")

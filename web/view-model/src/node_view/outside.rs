@@ -4,7 +4,7 @@ use crate::replay::failover::Failover;
 use crate::summary::{Badge, Help, Summary};
 use crate::text::node_names::{nodes, with_verb};
 use model::cluster::windows::{NODES, WindowStatus};
-use model::{Code, FaultyLink, State, Status};
+use model::{Code, FaultyLink, Role, State, Status};
 
 /// The node that gets the next window. Those that are down come first.
 pub fn next_window(status: &Status, windows: &WindowStatus) -> Option<u64> {
@@ -27,7 +27,7 @@ pub fn next_step(status: &Status, summary: &Summary, windows: &WindowStatus) -> 
     }
 }
 
-/// What the window of node `id` says in front of the status.
+/// What the window of node `id` says in place of the cluster's status, if there is something more important.
 pub fn headline(
     id: u64,
     status: &Status,
@@ -37,6 +37,7 @@ pub fn headline(
 ) -> Option<String> {
     let members = status.ids(|node| node.member);
     let guests = status.ids(|node| node.here && node.id != id);
+    let leaders = running_leaders(status);
     let with_window = members
         .iter()
         .filter(|id| windows.open.contains(id))
@@ -47,9 +48,24 @@ pub fn headline(
             .is_none_or(|old| old.state == State::Running && old.leader == status.leader)
     };
     match badge {
-        Badge::Degraded => failover
-            .filter(|failover| failover.winner == status.leader)?
-            .sentence(is_back),
+        Badge::Degraded if leaders.len() > 1 && leaders.contains(&status.leader) => Some(format!(
+            "{} that they lead. Node {} has the newest term.",
+            with_verb(
+                &leaders,
+                "",
+                if leaders.len() == 2 {
+                    "both believe"
+                } else {
+                    "all believe"
+                }
+            ),
+            status.leader
+        )),
+        Badge::Degraded => {
+            let failover = failover.filter(|failover| failover.winner == status.leader)?;
+            let result = failover.sentence(is_back)?;
+            Some(format!("{} {result}", failover.cause()?))
+        }
         Badge::Healthy if !guests.is_empty() && members.len() == 2 => Some(format!(
             "{} restarted here, because a majority needs both nodes.",
             with_verb(&guests, "was", "were")
@@ -58,15 +74,18 @@ pub fn headline(
             Some(format!("This window also runs {}.", nodes(&guests)))
         }
         Badge::Healthy if !NODES.contains(&members.len()) => None,
-        Badge::Healthy if with_window < members.len() => {
-            Some(format!("{with_window} of {} windows", members.len()))
-        }
-        Badge::Healthy => status
-            .node(id)?
-            .here
-            .then(|| "Close the leader's window.".to_owned()),
+        Badge::Healthy if with_window < members.len() => Some(format!(
+            "{with_window} of {} windows {} open. Browsers allow one new window per press.",
+            members.len(),
+            if with_window == 1 { "is" } else { "are" }
+        )),
         _ => None,
     }
+}
+
+/// The running nodes that believe that they lead.
+pub(super) fn running_leaders(status: &Status) -> Vec<u64> {
+    status.ids(|node| node.state == State::Running && node.role == Role::Leader)
 }
 
 /// The label for the faults that were injected into a node's links.
@@ -84,15 +103,12 @@ pub fn link_fault(id: u64, members: &[u64], faults: &[FaultyLink]) -> Option<Str
     };
     Some(if cut().count() == 2 * (members.len() - 1) {
         "cut off".to_owned()
-    } else if cut().all(|link| other(link) == first) {
-        let verb = if cut().any(|link| link.from == id) {
-            "reach"
-        } else {
-            "hear"
-        };
-        format!("can't {verb} node {first}")
+    } else if cut().any(|link| other(link) != first) {
+        "some links are cut".to_owned()
+    } else if cut().any(|link| link.from == id) {
+        format!("can't reach node {first}")
     } else {
-        "links cut".to_owned()
+        format!("can't hear node {first}")
     })
 }
 

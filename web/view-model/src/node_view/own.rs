@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::step_down::StepDown;
 use crate::history::commands::KnownCommands;
 use crate::map::strip::quoted;
 use crate::nodes::look::Look;
@@ -9,7 +10,7 @@ use crate::text::figures::{count, grouped};
 use crate::text::node_names::{nodes, with_verb};
 use model::recording::command::Command;
 use model::recording::point::Ending;
-use model::{NodeStatus, State};
+use model::{NodeStatus, Role, State};
 
 /// How many entries are shown.
 const ENTRIES: u64 = 4;
@@ -47,6 +48,8 @@ pub struct Host {
     pub is_unknown: bool,
     pub is_wiped: bool,
     pub ending: Ending,
+    /// Why the node has stopped leading its current term, if that is known.
+    pub step_down: Option<StepDown>,
 }
 
 impl OwnState {
@@ -55,7 +58,7 @@ impl OwnState {
             _ if host.is_unknown => {
                 return Self::absent(
                     Look::Removed,
-                    "no member",
+                    "unknown",
                     format!("The cluster has no node {}.", node.id),
                 );
             }
@@ -63,22 +66,22 @@ impl OwnState {
                 return Self::absent(
                     Look::Removed,
                     "removed",
-                    "It is no longer a member.".to_owned(),
+                    format!("Node {} is no longer a member of the cluster.", node.id),
                 );
             }
             _ if host.is_starting && !node.here || node.is_hosted() && node.epoch == 0 => {
                 let sentence = if node.problem.is_empty() {
-                    "Reads its disk."
+                    format!("Node {} is reading its data from its disk.", node.id)
                 } else {
-                    &node.problem
+                    node.problem.clone()
                 };
-                return Self::absent(Look::Starting, "starting", sentence.to_owned());
+                return Self::absent(Look::Starting, "starting", sentence);
             }
             _ if node.is_hosted() && !node.here => {
                 return Self::absent(
                     Look::Unknown,
                     "moved",
-                    format!("It runs in tab {} now.", node.tab),
+                    format!("Node {} runs in tab {} now.", node.id, node.tab),
                 );
             }
             State::Running => Look::from_role(node.role),
@@ -93,7 +96,7 @@ impl OwnState {
             _ => look.word(),
         };
         if host.is_wiped && !node.is_hosted() {
-            return Self::absent(look, word, "Its disk is wiped.".to_owned());
+            return Self::absent(look, word, format!("Node {}'s disk is wiped.", node.id));
         }
         if node.has_lost_its_disk() {
             return Self::absent(look, word, node.problem.clone());
@@ -103,7 +106,7 @@ impl OwnState {
         Self {
             look,
             word,
-            sentence: sentence(node, look),
+            sentence: sentence(node, look, host.step_down),
             term: node.term,
             last_pair,
             other_data,
@@ -126,17 +129,27 @@ impl OwnState {
     }
 }
 
-fn sentence(node: &NodeStatus, look: Look) -> String {
-    match look {
-        Look::Leader => followers(node),
-        Look::Candidate => "Asks the others for their votes.".to_owned(),
-        Look::Precandidate => "Knows no leader, and asks who would vote for it.".to_owned(),
-        Look::Paused => "It is frozen, and keeps its memory.".to_owned(),
-        Look::Stopped => "Its disk is kept.".to_owned(),
-        Look::Failed => node.problem.clone(),
-        _ if node.leader == 0 => "Knows no leader.".to_owned(),
-        _ => format!("Follows node {}.", node.leader),
-    }
+fn sentence(node: &NodeStatus, look: Look, step_down: Option<StepDown>) -> String {
+    let predicate = match (look, step_down) {
+        (Look::Leader, _) => return followers(node),
+        (Look::Failed, _) => return node.problem.clone(),
+        (Look::Paused, _) if node.role == Role::Leader => {
+            "is frozen, and still believes that it leads."
+        }
+        (Look::Paused, _) => "is frozen, and keeps its memory.",
+        (Look::Stopped, _) => "has lost its memory, but its disk is kept.",
+        (_, Some(StepDown::NoMajority)) => {
+            "stepped down as leader, because no majority answered it."
+        }
+        (_, Some(StepDown::Frozen)) => {
+            "stepped down as leader, because it was frozen for too long."
+        }
+        (Look::Candidate, _) => "asks the other nodes to elect it.",
+        (Look::Precandidate, _) => "knows no leader, and is looking for votes.",
+        _ if node.leader == 0 => "knows no leader.",
+        _ => &format!("follows the leader, node {}.", node.leader),
+    };
+    format!("Node {} {predicate}", node.id)
 }
 
 /// A leader's match indexes, the highest first.
@@ -154,12 +167,11 @@ fn followers(leader: &NodeStatus) -> String {
     }
     let sentences = by_match.iter().rev().map(|(matched, ids)| match matched {
         0 => format!(
-            "This leader doesn't know yet which entries {} {}.",
-            nodes(ids),
-            if ids.len() == 1 { "has" } else { "have" }
+            "{} confirmed any entry to this leader yet.",
+            with_verb(ids, "hasn't", "haven't")
         ),
         _ => format!(
-            "{} entry {}.",
+            "{} the log up to entry {}.",
             with_verb(ids, "has", "have"),
             grouped(*matched)
         ),
@@ -169,7 +181,7 @@ fn followers(leader: &NodeStatus) -> String {
 
 fn data(node: &NodeStatus) -> (Option<String>, String) {
     let preview = match &node.preview {
-        _ if !node.is_hosted() => return (None, "memory is lost".to_owned()),
+        _ if !node.is_hosted() => return (None, "none until it restarts".to_owned()),
         None => return (None, String::new()),
         Some(preview) if preview.keys == 0 => return (None, "no keys".to_owned()),
         Some(preview) => preview,
@@ -204,9 +216,11 @@ fn log(node: &NodeStatus, commands: &KnownCommands) -> (Vec<Entry>, String) {
     let entries = Vec::from_iter((last.saturating_sub(ENTRIES - 1)..=last).filter_map(entry));
     let words = match stored {
         0 => String::new(),
-        _ if entries.is_empty() => format!("in a snapshot up to {}", grouped(node.snapshot_index)),
-        _ if node.is_hosted() => format!("on disk up to {}", grouped(stored)),
-        _ => format!("on disk up to {} at its last report", grouped(stored)),
+        _ if entries.is_empty() => {
+            format!("in a snapshot up to entry {}", grouped(node.snapshot_index))
+        }
+        _ if node.is_hosted() => format!("on disk up to entry {}", grouped(stored)),
+        _ => format!("last reported on disk: entry {}", grouped(stored)),
     };
     (entries, words)
 }

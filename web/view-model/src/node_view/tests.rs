@@ -1,18 +1,24 @@
-use super::outside::{headline, next_window};
+use super::outside::{headline, link_fault, next_window};
 use super::own::{Host, OwnState};
+use super::step_down::{Leadership, StepDown};
+use super::suggestion::{Observed, Suggestion};
 use crate::history::commands::KnownCommands;
 use crate::nodes::look::{Look, is_deposed};
-use crate::summary::Badge;
+use crate::summary::{Badge, Claim, Summary};
 use model::cluster::state::ClusterState;
 use model::cluster::windows::WindowStatus;
+use model::recording::event::EventCode;
+use model::recording::event::EventKind;
 use model::recording::point::Ending;
-use model::{NodeStatus, Progress, Role, State, Status};
+use model::settings::Settings;
+use model::{Event, FaultyLink, LinkFault, NodeStatus, Progress, Role, State, Status};
 
 const HOST: Host = Host {
     is_starting: false,
     is_unknown: false,
     is_wiped: false,
     ending: Ending::Crashed,
+    step_down: None,
 };
 
 fn report(id: u64, role: Role, term: u64, last_index: u64) -> NodeStatus {
@@ -103,7 +109,7 @@ fn a_deposed_leader_shows_what_it_believes() {
     assert_eq!((own.look, own.term), (Look::Leader, 2));
     assert_eq!(
         own.sentence,
-        "Node 3 has entry 8. This leader doesn't know yet which entries node 2 has."
+        "Node 3 has the log up to entry 8. Node 2 hasn't confirmed any entry to this leader yet."
     );
     assert!(
         own.entries
@@ -139,10 +145,159 @@ fn each_node_gets_a_window_before_one_is_closed() {
         [Some(2), Some(3), None]
     );
     let said = |open, badge| headline(1, &status(&reports, &[]), badge, &windows(open), None);
-    assert_eq!(said(&[1, 7], Badge::Healthy).unwrap(), "1 of 3 windows");
-    assert_eq!(
-        said(&[1, 2, 3], Badge::Healthy).unwrap(),
-        "Close the leader's window."
+    assert!(
+        said(&[1, 7], Badge::Healthy)
+            .unwrap()
+            .starts_with("1 of 3 windows is open.")
     );
+    assert_eq!(said(&[1, 2, 3], Badge::Healthy), None);
     assert_eq!(said(&[1, 2, 3], Badge::NoQuorum), None);
+}
+
+#[test]
+fn a_paused_leader_still_believes_that_it_leads() {
+    let sentence = |role| {
+        let paused = NodeStatus {
+            state: State::Paused,
+            ..report(1, role, 2, 9)
+        };
+        own(&status(&[paused], &[]), 1).sentence
+    };
+    assert_eq!(
+        sentence(Role::Leader),
+        "Node 1 is frozen, and still believes that it leads."
+    );
+    assert_eq!(
+        sentence(Role::Follower),
+        "Node 1 is frozen, and keeps its memory."
+    );
+}
+
+#[test]
+fn a_step_down_is_explained_only_by_complete_reports() {
+    use EventCode::{Role as RoleChanged, SteppedDown};
+    let leadership = Leadership::of(&report(1, Role::Leader, 5, 9)).unwrap();
+    // Each event is a node, a code and a term. The newest comes first.
+    let end = |node: &NodeStatus, events: &[(u64, EventCode, u64)]| {
+        let events = Vec::from_iter(events.iter().map(|&(node, code, term)| Event {
+            seq: 0,
+            at_ms: 0.0,
+            node,
+            kind: EventKind::Role,
+            text: String::new(),
+            term,
+            code: Some(code),
+            recovery: None,
+            fault: None,
+            problem_code: None,
+        }));
+        leadership.end(node, events.iter())
+    };
+    let follower = report(1, Role::Follower, 5, 9);
+    let awake = [
+        (1, RoleChanged, 5),
+        (2, SteppedDown, 0),
+        (1, RoleChanged, 5),
+        (1, RoleChanged, 5),
+        (1, RoleChanged, 4),
+        (1, SteppedDown, 0),
+    ];
+    assert_eq!(end(&follower, &awake), Some(StepDown::NoMajority));
+    let frozen = [
+        (1, RoleChanged, 5),
+        (1, SteppedDown, 0),
+        (1, RoleChanged, 4),
+    ];
+    assert_eq!(end(&follower, &frozen), Some(StepDown::Frozen));
+    // The oldest events were dropped, or the newest one hasn't arrived yet.
+    assert_eq!(end(&follower, &awake[..4]), None);
+    assert_eq!(end(&follower, &awake[1..]), None);
+
+    let still_leading = report(1, Role::Leader, 5, 9);
+    let deposed = report(1, Role::Follower, 6, 9);
+    let restarted = NodeStatus {
+        epoch: 2,
+        ..follower.clone()
+    };
+    let removed = NodeStatus {
+        voters: vec![2, 3],
+        ..follower
+    };
+    for node in [still_leading, deposed, restarted, removed] {
+        assert_eq!(end(&node, &awake), None, "{node:?}");
+    }
+}
+
+#[test]
+fn a_link_that_is_cut_one_way_names_its_direction() {
+    let label = |cut: &[(u64, u64)]| {
+        let links = cut.iter().map(|&(from, to)| FaultyLink {
+            from,
+            to,
+            fault: LinkFault::CUT,
+        });
+        link_fault(1, &[1, 2, 3], &Vec::from_iter(links)).unwrap()
+    };
+    assert_eq!(label(&[(1, 2), (2, 1)]), "can't reach node 2");
+    assert_eq!(label(&[(2, 1)]), "can't hear node 2");
+    assert_eq!(label(&[(1, 2), (3, 1)]), "some links are cut");
+}
+
+#[test]
+fn the_suggestion_of_two_leaders_is_followed_by_undoing_its_setting() {
+    let reports = [
+        report(1, Role::Leader, 2, 9),
+        report(2, Role::Leader, 3, 9),
+        report(3, Role::Follower, 3, 9),
+    ];
+    let status = status(&reports, &[]);
+    let summary = |badge, claims| Summary {
+        badge,
+        claims,
+        help: None,
+        hint: None,
+    };
+    let healthy = summary(Badge::Healthy, Vec::new());
+    let split = summary(
+        Badge::Degraded,
+        vec![Claim::CutOff {
+            ids: vec![1],
+            leader: 2,
+        }],
+    );
+    let is_done = |suggestion: Suggestion, summary, settings| {
+        suggestion.is_done(Observed {
+            status: &status,
+            summary,
+            settings,
+            failover: None,
+        })
+    };
+    let press = |suggestion: Suggestion, settings: &Settings| {
+        let prompt = suggestion.prompt(Observed {
+            status: &status,
+            summary: &healthy,
+            settings,
+            failover: None,
+        });
+        Some(settings.changed(&prompt?.button?.1).unwrap())
+    };
+
+    let usual = Settings::default();
+    let changed = press(Suggestion::TwoLeaders, &usual).unwrap();
+    assert!(!changed.rules().check_quorum);
+    assert_eq!(press(Suggestion::TwoLeaders, &changed), None);
+    // With check quorum, the old leader is about to step down.
+    assert!(!is_done(Suggestion::TwoLeaders, &split, &usual));
+    assert!(is_done(Suggestion::TwoLeaders, &split, &changed));
+
+    let undo = Suggestion::TwoLeaders.next();
+    assert!(!is_done(undo, &healthy, &changed));
+    assert!(is_done(undo, &healthy, &usual));
+    assert_eq!(press(undo, &changed).as_ref(), Some(&usual));
+
+    assert_eq!(
+        headline(1, &status, Badge::Degraded, &WindowStatus::default(), None).unwrap(),
+        "Nodes 1 and 2 both believe that they lead. Node 2 has the newest term."
+    );
 }

@@ -15,6 +15,7 @@ use super::peers::Peers;
 use crate::page::{address, popup, reload};
 use browser::clock::wall_ms;
 use model::Update;
+use model::api::notice::Cause;
 use model::cluster::windows::WindowStatus;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::{self, TabId};
@@ -73,6 +74,9 @@ impl Windows {
             if let Some(id) = node {
                 self.closed.borrow_mut().insert(id, tab.clone());
                 self.peers.page.updates.publish(Update::Windows);
+                if self.open.borrow().is_empty() {
+                    self.remind_of_check_quorum();
+                }
             }
         }));
         self.departure_ms
@@ -110,6 +114,17 @@ impl Windows {
             here,
             viewed: self.viewed(),
             own: self.own(),
+        }
+    }
+
+    /// The windows switch check quorum off to show two leaders. Once they are closed, nothing else would say that it is still off.
+    fn remind_of_check_quorum(&self) {
+        let page = self.peers.page;
+        if page.settings().check_quorum == Some(false) {
+            page.notices.add(
+                Cause::CheckQuorumOff,
+                "Check quorum was still off when the windows were closed. You can switch it on in Settings.",
+            );
         }
     }
 

@@ -9,9 +9,11 @@ use super::Windows;
 use crate::error::warn_if_failed;
 use crate::page::{address, popup, window};
 use browser::clock::within;
+use browser::web_storage;
 use model::api::notice::Cause;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::{self, TabId};
+use model::protocol::storage_keys::local;
 use model::{ApiError, Code};
 
 /// How long a node may take to move, in milliseconds.
@@ -23,8 +25,12 @@ const OBSTACLE_POLL_MS: u32 = 2_000;
 const LEAVE_MS: u32 = 600_000;
 
 impl Windows {
-    /// *Side by side*: opens the first window, and switches *Keep writing* on.
+    /// *Open a window for each node*: opens the first window, and switches *Keep writing* on.
     pub async fn begin(&'static self, id: u64) -> Result<(), ApiError> {
+        let page = self.peers.page;
+        page.notices.remove_cause(Cause::CounterStopped);
+        // The windows begin with their first suggestion again.
+        _ = web_storage::local().map(|storage| storage.remove_item(&local::suggestion(&page.name)));
         self.show(id).await?;
         if self.counter.is_on() {
             return Ok(());
@@ -119,7 +125,7 @@ impl Windows {
         self.peers.state().obstacle_to_move(id).map_or(Ok(()), Err)
     }
 
-    /// *Bring the nodes back*. A small window leaves that to an ordinary page if there is one, so that only that page remains.
+    /// *Back to one page*. A small window leaves that to an ordinary page if there is one, so that only that page remains.
     pub async fn bring_back(&'static self) -> Result<(), ApiError> {
         let page = self.page_to_return_to();
         self.close_loading();
@@ -164,12 +170,20 @@ impl Windows {
     ///
     /// A node that can't move doesn't hold up the others. It gets a notice, which disappears when the node arrives.
     async fn take_all(&'static self) -> Result<(), ApiError> {
+        let notices = &self.peers.page.notices;
+        let was_writing = self.counter.is_on();
         let switched = self.counter.switch(false).await;
+        if was_writing && switched.is_ok() {
+            notices.add(
+                Cause::CounterStopped,
+                "Going back to one page switched “Keep writing” off.",
+            );
+        }
         self.become_ordinary();
+        self.remind_of_check_quorum();
         // Nodes that are down come first, so that a majority runs. The leader is last, so that it hands over only once.
         let (mut members, leader) = (self.peers.state().members(), self.peers.state().leader());
         members.sort_by_key(|id| (self.peers.state().is_running(*id), Some(*id) == leader));
-        let notices = &self.peers.page.notices;
         for id in members {
             notices.remove_cause(Cause::Start(id));
             match self.move_here(id).await {

@@ -3,6 +3,7 @@
 mod menu;
 mod outside;
 mod own;
+mod suggestion;
 
 use leptos::prelude::*;
 
@@ -22,6 +23,7 @@ use model::NodeStatus;
 use model::api::notice::Notice;
 use view_model::node_view::outside::link_fault;
 use view_model::node_view::own::{Host, OwnState};
+use view_model::node_view::step_down::Leadership;
 use view_model::nodes::look::disk_fault;
 use view_model::summary::Summary;
 
@@ -43,6 +45,15 @@ pub fn NodeView(
             .cloned()
             .unwrap_or_else(|| NodeStatus::unknown(id))
     });
+    let last_leadership = Memo::new(move |last: Option<&Option<Leadership>>| {
+        Leadership::of(&node.read()).or(last.copied().flatten())
+    });
+    let step_down = Memo::new(move |_| {
+        let events = live.events.read();
+        last_leadership
+            .get()?
+            .end(&node.read(), events.iter().map(|event| &**event))
+    });
     let own = Memo::new(move |_| {
         let members = live.members.read();
         let is_unknown = live.status.read().node(id).is_none() && !members.is_empty();
@@ -51,6 +62,7 @@ pub fn NodeView(
             is_unknown,
             is_wiped: shown.is_wiped(id),
             ending: shown.ending(id),
+            step_down: step_down.get(),
         };
         OwnState::new(&node.read(), host, &live.history.read_value().commands)
     });
@@ -90,8 +102,10 @@ pub fn NodeView(
                 <Role id own faults>
                     <LoneNode shown node look />
                 </Role>
-                <Data own />
-                <Log own />
+                <div class="own-state">
+                    <Data own />
+                    <Log own />
+                </div>
                 <WriteHere client shown controls node last />
                 <div class="own-results">
                     <RequestResult last />

@@ -3,6 +3,7 @@
 use leptos::html;
 use leptos::prelude::*;
 
+use super::suggestion::Suggestions;
 use crate::app::bar::{Announcement, Remedy, StatusBadge};
 use crate::cluster::controls::Controls;
 use crate::cluster::controls::windows::{BringBack, ShowCluster, WindowNumbers};
@@ -11,11 +12,12 @@ use crate::state::live::Client;
 use crate::state::navigation::Navigation;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use crate::widgets::focus::{focus_shown, is_lost};
+use crate::widgets::focus::{focus_shown, focus_where_it_is, is_lost};
+use crate::widgets::input::once_per_click;
 use model::experiments::ledger::Ledger;
 use view_model::navigation::result::SideResult;
 use view_model::node_view::outside::{headline, next_step};
-use view_model::summary::{Badge, Help, Summary};
+use view_model::summary::{Help, Summary};
 
 #[component]
 pub fn Outside(
@@ -56,11 +58,21 @@ pub fn Outside(
         // If two nodes moved at once, the cluster could lose its majority. But a move may be waiting for a disk's repair.
         help.filter(|help| shown.starting().is_empty() || matches!(help, Help::RepairDisks(_)))
     });
-    // The windows cover the first page's button.
-    let offers_way_back = move || {
-        let is_idle = help.read().is_none() && shown.starting().is_empty();
-        is_idle && opens_windows.get() && badge.get() == Badge::Healthy
-    };
+    let has_room = Memo::new(move |_| {
+        let is_idle =
+            headline.read().is_none() && help.read().is_none() && shown.starting().is_empty();
+        let has_all_windows = shown
+            .members
+            .read()
+            .iter()
+            .all(|id| shown.windows().open.contains(id));
+        is_idle && has_all_windows && opens_windows.get() && shown.members.read().len() > 1
+    });
+    let suggestions = Suggestions::new(client, shown, controls, summary, has_room);
+    let prompt = suggestions.prompt;
+    let first_words = move || headline.get().or_else(|| Some(prompt.get()?.text));
+    let can_skip = move || prompt.read().as_ref().is_some_and(|prompt| prompt.can_skip);
+    let setting_button = Memo::new(move |_| prompt.get()?.button);
     // Enter then opens one window after the other.
     Effect::new(move |_| {
         if help.get().is_some() {
@@ -71,29 +83,58 @@ pub fn Outside(
         ActionStatus::passing().until_any_action(),
         NodeRef::<html::P>::new(),
     );
+    let change_setting = move || {
+        if let Some((_, change)) = setting_button.get_untracked() {
+            // The button is about to disappear.
+            focus_where_it_is(words.get_untracked().as_ref());
+            action.run(controls.configure(change));
+        }
+    };
+    let claims = move || Some(prompt.get()?.suggestion.name());
     view! {
         <section class="outside" aria-label="The cluster">
             <div class="outside-status">
                 <StatusBadge badge is_measuring=move || controls.is_measuring() />
-                <p tabindex="-1" node_ref=words data-testid="outside">
-                    <b>{headline}</b>
+                <p tabindex="-1" node_ref=words data-testid="outside" data-claims=claims>
+                    <b>{first_words}</b>
                     " "
                     <span>{move || summary.read().text()}</span>
+                    <Show when=can_skip>
+                        <button
+                            class="link"
+                            type="button"
+                            data-testid="skip-suggestion"
+                            title="Shows the next suggestion"
+                            on:click=once_per_click(move || suggestions.advance())
+                        >
+                            "Skip"
+                        </button>
+                    </Show>
                 </p>
                 <Remedy controls help action words />
-                <Show when=offers_way_back>
-                    <BringBack controls action hook="outside-bring-back" />
+                <Show when=move || setting_button.read().is_some()>
+                    <button
+                        class="primary"
+                        type="button"
+                        data-testid="suggested-setting"
+                        on:click=once_per_click(change_setting)
+                    >
+                        {move || setting_button.get().map(|(label, _)| label)}
+                    </button>
                 </Show>
             </div>
             <ActionMessage action hook="outside-told" />
             <div class="outside-buttons">
                 <Counter client shown ledger summary is_guided=RwSignal::new(false) />
-                <nav aria-label="Windows">
-                    <span class="hint">"Show"</span>
-                    <WindowNumbers controls action />
-                    <ShowCluster controls action />
-                </nav>
+                <Show when=move || opens_windows.get()>
+                    <BringBack controls action hook="outside-bring-back" />
+                </Show>
             </div>
+            <nav aria-label="Windows">
+                <span class="hint">"Go to node"</span>
+                <WindowNumbers controls action />
+                <ShowCluster controls action />
+            </nav>
             <Announcement shown summary />
         </section>
     }

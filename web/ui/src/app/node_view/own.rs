@@ -49,7 +49,7 @@ pub fn Role(
 pub fn Data(own: Memo<OwnState>) -> impl IntoView {
     view! {
         <div class="own-data">
-            <h2 class="label">"Its data"</h2>
+            <h2 class="label">"Its copy of the data, latest write first"</h2>
             <p class="data last" translate="no" data-testid="own-data">
                 {move || own.read().last_pair.as_deref().map(isolated)}
             </p>
@@ -65,7 +65,7 @@ pub fn Log(own: Memo<OwnState>) -> impl IntoView {
     let entries = Memo::new(move |_| own.read().entries.clone());
     view! {
         <div class="own-log">
-            <h2 class="label">"Its log"</h2>
+            <h2 class="label">"The end of its log"</h2>
             <p class="label">{move || own.read().stored.clone()}</p>
             <ol translate="no" data-testid="own-log">
                 {move || entries.get().into_iter().map(draw).collect_view()}
@@ -82,16 +82,19 @@ fn draw(
         command,
     }: Entry,
 ) -> impl IntoView {
-    let (class, state) = if is_committed {
-        ("committed", "committed")
+    let (class, word, state) = if is_committed {
+        ("committed", "committed", "committed")
     } else {
-        ("open", "not known to be committed")
+        ("open", "pending", "not known to be committed")
     };
     // A term has the same colour in all windows.
     let colour = TermColours::default().of(term);
     view! {
         <li title=format!("Term {term}, {state}")>
-            <span class="label">{grouped(index)}</span>
+            <span class="label">
+                <span class="noun">"entry "</span>
+                {format!("{}, {word}", grouped(index))}
+            </span>
             <b class=format!("log-entry {class} term-{colour}")>{command.map(command_text)}</b>
         </li>
     }

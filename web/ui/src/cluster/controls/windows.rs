@@ -8,10 +8,10 @@ use crate::widgets::focus::focus_control;
 use crate::widgets::input::{is_touch_screen, once_per_click};
 use client::control::windows::Windows;
 use model::ApiError;
+use model::cluster::windows::NODES;
 use model::settings::activity::Kind;
 use view_model::navigation::control::Control;
 use view_model::node_view::outside::next_window;
-use view_model::nodes::look::Look;
 use view_model::text::node_names::with_verb;
 
 impl Controls {
@@ -44,29 +44,53 @@ impl Controls {
             && browser::frame::own_address_if_apart().is_none();
         Memo::new(move |_| has_desktop && !self.is_in_lesson() && !self.is_measuring())
     }
+
+    /// Whether this page offers to open the first window.
+    pub fn offers_first_window(self, action: ActionStatus) -> Memo<bool> {
+        let opens_windows = self.opens_windows();
+        Memo::new(move |_| {
+            let has_room = match self.live.members.read().len() {
+                // Otherwise the welcome's buttons would move when the nodes have started.
+                0 => NODES.contains(&(self.settings.read().nodes as usize)),
+                _ => self.next_window().is_some(),
+            };
+            let is_first = self.live.windows.read().open.is_empty();
+            has_room && is_first && opens_windows.get() && !action.is_refused()
+        })
+    }
+
+    fn next_window(self) -> Option<u64> {
+        next_window(&self.live.status.read(), &self.live.windows.read())
+    }
 }
 
-/// Opens the first window.
+/// Opens the first node's window. That window then offers to open the next one.
 #[component]
-pub fn SideBySide(controls: Controls, action: ActionStatus, hook: &'static str) -> impl IntoView {
-    let (live, is_offered) = (controls.live, controls.opens_windows());
-    let first = Memo::new(move |_| {
-        let windows = live.windows.read();
-        next_window(&live.status.read(), &windows)
-            .filter(|_| is_offered.get() && windows.open.is_empty() && !action.is_refused())
-    });
-    move || {
-        first.get().map(|id| view! {
+pub fn OpenWindows(
+    controls: Controls,
+    action: ActionStatus,
+    hook: &'static str,
+    #[prop(optional)] is_primary: bool,
+) -> impl IntoView {
+    let is_offered = controls.offers_first_window(action);
+    let begin = async move |windows: &'static Windows| match untrack(|| controls.next_window()) {
+        Some(id) => windows.begin(id).await,
+        None => Ok(()),
+    };
+    view! {
+        <Show when=move || is_offered.get()>
             <button
                 class="side-by-side"
+                class:primary=is_primary
+                class:main=is_primary
                 type="button"
                 data-testid=hook
-                title="Gives each node a small window of its own"
-                on:click=controls.with_windows(action, async move |windows| windows.begin(id).await)
+                aria-disabled=move || controls.live.members.read().is_empty().then_some("true")
+                on:click=controls.with_windows(action, begin)
             >
-                "Side by side"
+                "Open a window for each node"
             </button>
-        })
+        </Show>
     }
 }
 
@@ -127,10 +151,9 @@ pub fn WindowBar(controls: Controls) -> impl IntoView {
     view! {
         <Show when=move || !open.read().is_empty()>
             <section class="window-bar" aria-label="Windows">
-                <p>{move || with_verb(&open.read(), "has its own window.", "have their own windows.")}" Show:"</p>
+                <p>{move || with_verb(&open.read(), "has its own window.", "have their own windows.")}" Show the window of node"</p>
                 <WindowNumbers controls action />
                 <ActionMessage action hook="windows-told" />
-                <span class="hint">"To close them:"</span>
                 <BringBack controls action hook="bring-back" />
             </section>
         </Show>
@@ -150,10 +173,10 @@ pub fn BringBack(controls: Controls, action: ActionStatus, hook: &'static str) -
             class="bring-back"
             type="button"
             data-testid=hook
-            title="Runs all nodes in one page, and closes their windows"
+            title="Moves all nodes into one page, closes their windows, and switches Keep writing off"
             on:click=controls.with_windows(action, bring_back)
         >
-            "Bring the nodes back"
+            "Back to one page"
         </button>
     }
 }
@@ -170,18 +193,12 @@ pub fn ShowNode(controls: Controls, action: ActionStatus) -> impl IntoView {
     });
     move || {
         own.get().map(|id| {
-            let look = move || {
-                live.status
-                    .read()
-                    .node(id)
-                    .map_or(Look::Unknown, Look::from_node)
-            };
             view! {
                 <button
-                    class=move || format!("show-node {}", look().class())
+                    class="show-node"
                     type="button"
                     data-testid=Control::ShowNode.test_id()
-                    title="Shows only what this node knows"
+                    title="This tab runs the node. Shows what the node itself knows, in place of the cluster"
                     on:click=controls
                         .with_windows(
                             action,
@@ -191,7 +208,7 @@ pub fn ShowNode(controls: Controls, action: ActionStatus) -> impl IntoView {
                             },
                         )
                 >
-                    {format!("This tab is node {id}")}
+                    {format!("Show only node {id}")}
                 </button>
             }
         })
@@ -213,7 +230,7 @@ pub fn ShowCluster(controls: Controls, action: ActionStatus) -> impl IntoView {
             title="Shows the whole page in this window"
             on:click=controls.with_windows(action, show)
         >
-            "Cluster"
+            "Show the whole cluster"
         </button>
     }
 }

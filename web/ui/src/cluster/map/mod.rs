@@ -39,7 +39,7 @@ use self::node::MapNode;
 use self::walls::Walls;
 use crate::cluster::controls::Controls;
 use crate::cluster::controls::link_buttons::{Heal, LinkButtons};
-use crate::cluster::controls::windows::{ShowNode, SideBySide};
+use crate::cluster::controls::windows::{OpenWindows, ShowNode};
 use crate::cluster::details::MAP_DETAILS;
 use crate::state::navigation::Navigation;
 use crate::state::replay::Replay;
@@ -240,7 +240,7 @@ pub fn Map(
                         <div class="corner">
                             <Heal controls action />
                             <ShowNode controls action />
-                            <SideBySide controls action hook="map-side-by-side" />
+                            <OpenWindows controls action hook="map-side-by-side" />
                             <div id=MAP_DETAILS hidden=move || !details.get()>
                                 <Later or=details>
                                     <SavePicture shown action />

@@ -4,27 +4,22 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use super::leave::follow_link;
-use super::{GuideState, exercises};
+use super::{GuideState, exercises, tour};
 use crate::cluster::controls::Controls;
-use crate::cluster::controls::windows::SideBySide;
+use crate::cluster::controls::windows::OpenWindows;
 use crate::state::live::Client;
 use crate::state::navigation::Navigation;
 use crate::state::shown::Shown;
 use crate::state::shown::marked::Marked;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use crate::widgets::input::is_touch_screen;
 use crate::widgets::program::Later;
 use client::page::reload::is_reload;
 use model::recording::refusal;
 use model::settings::Settings;
 use view_model::navigation::open::{Layer, Menu};
 use view_model::summary::Summary;
+use view_model::welcome::{Introduction, Place};
 
-/// The experiment that the button starts, and its label: with several tabs, and in one.
-const FIRST: [(&str, &str); 2] = [
-    ("close-tab", "Try it: lose a tab, keep the data"),
-    ("leader-crash", "Try it: lose a node, keep the data"),
-];
 /// How many refusals are explained at once.
 const REFUSALS_MAX: usize = 3;
 
@@ -41,8 +36,6 @@ pub fn Welcome(
     marked: Marked,
 ) -> impl IntoView {
     let navigation = Navigation::get();
-    // Phones and tablets freeze hidden tabs, and with them their nodes.
-    let (first, label) = FIRST[usize::from(!shown.capabilities.disks || is_touch_screen())];
     let action = ActionStatus::passing().until_any_action();
     let has_question = !settings.question.is_empty();
     let is_exercise = move || has_question || shown.is_paper.get();
@@ -53,12 +46,38 @@ pub fn Welcome(
             .filter(|_| !shown.is_past() && !is_exercise() && !controls.is_measuring())?;
         Some(format!("Try this: {}", hint.sentence()))
     });
+    let is_room = client.cluster().room().is_some();
+    let planned_nodes = settings.nodes as usize;
+    let introduction = Memo::new(move |_| {
+        let place = if shown.viewing.get() {
+            Place::Recording
+        } else if shown.capabilities.time {
+            Place::Simulation
+        } else if is_room {
+            Place::Room
+        } else {
+            Place::Browser
+        };
+        let (nodes, voters) = match shown.members.read().len() {
+            0 => (planned_nodes, planned_nodes),
+            members => (members, controls.voters()),
+        };
+        Introduction {
+            place,
+            nodes,
+            voters,
+            badge: summary.read().badge,
+        }
+    });
+    // The windows are the best demonstration. Without them, the tour is.
+    let offers_windows = controls.offers_first_window(action);
+    let is_tour_first = move || !offers_windows.get();
     let title = move || {
         // The past may have had other rules.
         if shown.has_only_paper_rules.get() && !shown.is_past() {
             "Raft as in the paper"
         } else {
-            "A Raft cluster in your browser"
+            introduction.get().title()
         }
     };
     let advice = move || match shown.simulation(|moment| !moment.plays) {
@@ -99,19 +118,21 @@ pub fn Welcome(
                     {title}
                 </h2>
                 <p class="intro" hidden=is_exercise>
-                    "Raft keeps copies of your data in agreement, even when a machine fails. "
-                    {shown.capabilities.words.nodes}
+                    {move || introduction.get().text()}
+                    " "
+                    <span class="invitation">{move || introduction.get().invitation()}</span>
                 </p>
                 <div class="offers" hidden=is_exercise>
+                    <OpenWindows controls action hook="side-by-side" is_primary=true />
                     <button
-                        class="primary main"
+                        class:primary=is_tour_first
+                        class:main=is_tour_first
                         type="button"
                         data-testid="guide-me"
-                        on:click=move |_| guide.open(Some(first.to_owned()), true)
+                        on:click=move |_| guide.open(Some(tour::id(shown).to_owned()), true)
                     >
-                        {label}
+                        "Two-minute tour"
                     </button>
-                    <SideBySide controls action hook="side-by-side" />
                     <a
                         class="button"
                         data-testid="story"
@@ -120,7 +141,7 @@ pub fn Welcome(
                         rel="noopener"
                         on:click=move |event| follow_link(&event, client, guide, shown)
                     >
-                        "New to Raft? Start from zero"
+                        "Raft course"
                     </a>
                 </div>
                 <p class="intro advice" class:hint=has_question hidden=move || advice().is_empty()>
@@ -164,7 +185,7 @@ pub fn Welcome(
                                     title="Opens the link again, with its own logs and settings"
                                     on:click=|_| _ = window().location().reload()
                                 >
-                                    "Start over"
+                                    "Restart exercise"
                                 </button>
                             }
                         })}
