@@ -263,7 +263,7 @@ async fn visit(kind: Kind, page: &Path, scratch: PathBuf) -> Result<Vec<PathBuf>
     Ok(counts)
 }
 
-/// Does the same as new visitors who write at once.
+/// Does the same as new visitors who write at once, and as one who presses *Open a window for each node*.
 async fn first_visits(page: &Path, scratch: PathBuf) -> Result<Vec<PathBuf>> {
     let browser = Browser::start(Kind::Chromium, &scratch).await?;
     let tab = Tab::open_blank(&browser).await?;
@@ -276,6 +276,15 @@ async fn first_visits(page: &Path, scratch: PathBuf) -> Result<Vec<PathBuf>> {
         tokio::time::sleep(IDLE).await;
         counts.push(save_counts(&tab, &scratch, n).await?);
     }
+    let server = Server::start(page, MOUNT).await?;
+    tab.go_to(&server.page("")).await?;
+    tab.allow_replays().await?;
+    let window = tab.press_for_window("side-by-side").await?;
+    // *Keep writing* begins when the node has moved.
+    window.claims("counter", "NoneLost").await?;
+    tokio::time::sleep(IDLE).await;
+    counts.push(save_counts(&tab, &scratch, FIRST_VISITS).await?);
+    counts.push(save_counts(&window, &scratch, FIRST_VISITS + 1).await?);
     browser.kill().await?;
     Ok(counts)
 }

@@ -27,6 +27,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, split::first_write_without_the_rest)
         .quick()
         .alone(),
+    entry!(CHROMIUM, split::first_window_without_the_rest).alone(),
     entry!(CHROMIUM of BOTH, static_hosts::another_project_at_the_address).waiting(),
     entry!(BOTH, static_hosts::causes_of_no_start).waiting(),
     entry!(CHROMIUM, static_hosts::hosts_that_change_files),

@@ -44,6 +44,25 @@ pub async fn first_write_without_the_rest(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// The welcome's primary button doesn't need the second file either.
+pub async fn first_window_without_the_rest(case: &Case) -> Result<()> {
+    const VISITS: usize = 3;
+    needs_split()?;
+    let tab = Tab::open_blank(&case.browser).await?;
+    case.keep(&tab);
+    for _ in 0..VISITS {
+        let server = Server::start(&dist(), MOUNT).await?;
+        serve(&server, true);
+        tab.go_to(&server.page("")).await?;
+        let window = tab.press_for_window("side-by-side").await?;
+        if waits(&tab).await? == 0 {
+            return Ok(());
+        }
+        window.close().await?;
+    }
+    bail!("each visit waited for the second file")
+}
+
 /// If somebody calls a function of the second file before that is there, the page waits for it. If the file is missing, the
 /// page says so.
 pub async fn program_in_parts(case: &Case) -> Result<()> {
