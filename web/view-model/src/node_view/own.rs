@@ -7,7 +7,7 @@ use crate::history::commands::KnownCommands;
 use crate::map::strip::quoted;
 use crate::nodes::look::Look;
 use crate::text::figures::{count, grouped};
-use crate::text::node_names::{nodes, with_verb};
+use crate::text::node_names::with_verb;
 use model::recording::command::Command;
 use model::recording::point::Ending;
 use model::{NodeStatus, Role, State};

@@ -85,7 +85,7 @@ pub fn Welcome(
         true => {
             "Time stands still. Click a node to time it out, or a message to deliver it. ▶ lets time pass."
         }
-        false if shown.is_paper.get() => "Click a node or a message to see its fields.",
+        false if shown.is_paper.get() => "Click a node for its menu, or a message for its fields.",
         false => "",
     };
     let form = move |it: Menu, label: &'static str| {
