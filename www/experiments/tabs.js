@@ -57,7 +57,7 @@ const TABS_MAY_END = working({ down: (_, node) => node.state !== "paused" && !is
 const spread = {
   title: "Give each node a tab",
   needs: TABS_MAY_END,
-  ask: "Open tabs until each node has its own.",
+  ask: "Move nodes to new tabs until each node has its own.",
   button: "Open a tab",
   goesOn: true,
   at: ({ moving }) => (moving ? `map-node-${moving}` : ""),

@@ -270,7 +270,7 @@ fn request(request: &Request) -> String {
         Ask::Write {
             session, seq, op, ..
         } if model::outcome::is_give_up(*session, *seq) => {
-            format!("“Give up on {}”", op.key())
+            format!("“Cancel my write to {}”", op.key())
         }
         Ask::Write {
             op: Op::Delete { key },

@@ -145,7 +145,7 @@ fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
                 .to_owned()
         }
         WriteOutcome::Open(Whereabouts::NotFound { silent }) => format!(
-            "{} and may have it. No other node has it in its log.",
+            "{}, so this write may be waiting there. No other node has it in its log.",
             with_verb(silent, "doesn't answer", "don't answer")
         ),
         WriteOutcome::Unknown(missing) => {

@@ -89,7 +89,7 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
         phone.force_click("room-reset-sure").await?;
         phone.force_click("room-reset").await?;
         phone
-            .until("the('room-reset-told').textContent.includes('DENIED')")
+            .until("the('room-reset-told').dataset.claims === 'Failed DENIED'")
             .await?;
         teacher.press("room-reset-sure").await?;
         teacher.press("room-reset").await?;

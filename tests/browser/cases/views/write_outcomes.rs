@@ -26,7 +26,8 @@ pub async fn a_replaced_write_is_discarded(case: &Case) -> Result<()> {
     tab.says_all("result", &["city = Oslo was discarded", &replaced])
         .await?;
     tab.picture("write-discarded").await?;
-    tab.says(&format!("log-{old}"), "give up on city").await?;
+    tab.says(&format!("log-{old}"), "cancel write: city")
+        .await?;
     tab.ensure_value("city", "Rome").await
 }
 

@@ -291,7 +291,7 @@ fn request_content(requests: &[Request]) -> Option<Content> {
                 session, seq, op, ..
             },
             _,
-        ) if crate::outcome::is_give_up(*session, *seq) => with_key("give up on", op.key()),
+        ) if crate::outcome::is_give_up(*session, *seq) => with_key("cancel write:", op.key()),
         (
             Ask::Write {
                 op: Op::Delete { key },

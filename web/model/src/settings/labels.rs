@@ -17,7 +17,7 @@ const TABLE: [(&str, &str, &str); 19] = [
     (
         "archive",
         "Archive",
-        "A new cluster keeps a shared copy of its committed log, so that new nodes can continue if all disks are lost.",
+        "If this is on, a new cluster keeps a shared copy of its committed log, so that new nodes can continue if all disks are lost.",
     ),
     (
         "durability",

@@ -58,7 +58,7 @@ pub(crate) fn brief(content: &Content, skipped: Option<Skipped>) -> Command {
         Content::Empty => Command::NoOp,
         Content::Open => Command::OpenSession,
         Content::Write { session, seq, op } if is_give_up(*session, *seq) => {
-            Command::Text(format!("give up on {}", brief_key(op.key())))
+            Command::Text(format!("cancel write: {}", brief_key(op.key())))
         }
         Content::Write { op, .. } => Command::Write {
             key: brief_key(op.key()),

@@ -12,7 +12,7 @@ use model::settings::{ALL, Behaviour, Setting, Settings};
 pub const UNTIL_REPAIRED: &str = "until repaired";
 pub const NO_RECOVERY: &str = "no recovery";
 /// Explains the columns of a table.
-pub const LEGEND: &str = "Downtime is the longest time in which writes were waiting and none was acknowledged. p50 is the median latency, and p99 the 99th percentile.";
+pub const LEGEND: &str = "Downtime is the longest time in which writes were waiting and none was acknowledged. It is measured again from the repair until all nodes follow one leader. p50 is the median latency, and p99 the 99th percentile.";
 
 /// Follows "The leader".
 pub fn verb(fault: Fault) -> &'static str {

@@ -55,7 +55,7 @@ impl Verb {
     /// The label where there is little room: on a node's card, and on the button that confirms the verb.
     pub fn short_label(self) -> &'static str {
         match self {
-            Self::OpenTab => "Open tab",
+            Self::OpenTab => "Move to tab",
             Self::Remove => "Remove",
             Self::Replace => "Replace",
             Self::DamageWalLast | Self::DamageWalMiddle | Self::DamageSnapshot => "Corrupt",
@@ -171,13 +171,13 @@ impl Verb {
             Self::DamageWalLast => (
                 "Corrupt the last WAL record",
                 "damage-wal",
-                "The next restart fails if it needs that record.",
+                "Damages the end of the write-ahead log. The node can't restart, unless a snapshot replaces that record first.",
                 "'s last WAL record was corrupted",
             ),
             Self::DamageWalMiddle => (
                 "Corrupt an earlier WAL record",
                 "damage-wal-middle",
-                "The next restart fails if it needs that record.",
+                "The same in the middle of the write-ahead log.",
                 "'s WAL was corrupted in the middle",
             ),
             Self::DamageSnapshot => (

@@ -138,7 +138,7 @@ impl Failover {
                 "tabraft told node {winner} to start an election. Ordinary servers wait for a timeout."
             ),
             CampaignCause::Timeout => {
-                format!("Node {winner}'s election timeout ran out.")
+                format!("Node {winner} had heard no leader for an election timeout.")
             }
             CampaignCause::Transfer(old) => {
                 format!("Node {old} asked node {winner} to start an election at once.")

@@ -19,7 +19,7 @@ pub fn explanation(setting: &Setting, settings: &Settings, voters: usize) -> Str
             "A tab restarts a crashed node at once, from its disk.".to_owned()
         }
         "revive" if settings.revival() == Revive::Auto => format!(
-            "This cluster has {}, so a crashed node stays down until you restart it.",
+            "Only a cluster of two restarts crashed nodes by itself. This one has {}.",
             count(voters as u64, "voting node", "voting nodes")
         ),
         "revive" => "A crashed node stays down until you restart it.".to_owned(),
@@ -86,7 +86,7 @@ pub fn preset_explanation(preset: Behaviour) -> &'static str {
             "Raft with etcd's extensions. Followers notice a crash only by their election timeout."
         }
         Behaviour::Tabs => {
-            "Raft with etcd's extensions, and optimizations that servers can't have."
+            "Raft with etcd's extensions, plus optimizations that only work inside one browser."
         }
     }
 }

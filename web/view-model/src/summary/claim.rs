@@ -217,7 +217,7 @@ Self::MajorityLost { newest: Some(id) } => format!(
                 "Links are cut. The voters that reach a majority can't be elected, because their logs are out of date."
                     .to_owned()
             }
-            Self::CutOff { ids, leader } => are(ids, &format!("cut off from node {leader}.")),
+            Self::CutOff { ids, leader } => are(ids, &format!("cut off from the leader, node {leader}.")),
             Self::Spare(0) => "If another voter fails, writes stop.".to_owned(),
             Self::Spare(1) => "One more voter can fail.".to_owned(),
             Self::Spare(count) => format!("{count} more voters can fail."),

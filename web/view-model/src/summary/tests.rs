@@ -344,7 +344,7 @@ fn a_crashed_node_is_not_called_stopped() {
 
 #[test]
 fn degraded_by_links() {
-    let text = "Node 2 leads in term 5. Node 3 is cut off from node 2.";
+    let text = "Node 2 leads in term 5. Node 3 is cut off from the leader, node 2.";
     check(
         &cluster(3),
         &cut(&[(1, 3), (2, 3)]),
@@ -390,7 +390,7 @@ fn of_two_that_claim_to_lead_the_newer_counts() {
     status.nodes[3].role = Role::Leader;
     status.nodes[3].term = 6;
     let faults = cut(&[(2, 3), (2, 4), (2, 5), (1, 3), (1, 4), (1, 5)]);
-    let text = "Node 4 leads in term 6. Nodes 1 and 2 are cut off from node 4. Node 2 still leads term 5, but has no majority.";
+    let text = "Node 4 leads in term 6. Nodes 1 and 2 are cut off from the leader, node 4. Node 2 still leads term 5, but has no majority.";
     check(&status, &faults, Badge::Degraded, text, Some(Help::Heal));
 }
 
@@ -655,7 +655,7 @@ fn a_leader_that_is_cut_off_does_not_decide_who_the_voters_are() {
 
 #[test]
 fn followers_do_not_relay_messages() {
-    let text = "Node 2 leads in term 5. Node 3 is cut off from node 2.";
+    let text = "Node 2 leads in term 5. Node 3 is cut off from the leader, node 2.";
     check(
         &cluster(3),
         &cut(&[(2, 3)]),

@@ -28,7 +28,6 @@ impl Windows {
     /// *Open a window for each node*: opens the first window, and switches *Keep writing* on.
     pub async fn begin(&'static self, id: u64) -> Result<(), ApiError> {
         let page = self.peers.page;
-        page.notices.remove_cause(Cause::CounterStopped);
         // The windows begin with their first suggestion again.
         _ = web_storage::local().map(|storage| storage.remove_item(&local::suggestion(&page.name)));
         self.show(id).await?;

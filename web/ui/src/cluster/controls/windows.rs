@@ -230,7 +230,7 @@ pub fn ShowCluster(controls: Controls, action: ActionStatus) -> impl IntoView {
             title="Shows the whole page in this window"
             on:click=controls.with_windows(action, show)
         >
-            "Show the whole cluster"
+            "Show the cluster's map"
         </button>
     }
 }

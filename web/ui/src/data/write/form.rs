@@ -103,8 +103,8 @@ impl Form {
                 )
                 .await?;
             let value = match found {
-                Some(value) => format!("“{key}” is {}.", quoted(&value)),
-                None => format!("“{key}” does not exist."),
+                Some(value) => format!("“{key}” was {}.", quoted(&value)),
+                None => format!("“{key}” did not exist."),
             };
             let how = format!("This was a {} read", word(options.consistency));
             let mut sentence = format!("{value} {}", with_duration(self.client, how, start_ms));

@@ -155,7 +155,7 @@ fn Start(
         if only_writes.get() {
             "While the measurement runs, the page keeps writing. Crash a node, cut a link or close a tab."
         } else if measuring.question.get().is_some() {
-            "The fields above show the settings of the current trial. Your own settings return afterwards."
+            "The trials use their own settings, which this form shows. Your settings return afterwards."
         } else {
             "In each trial, the page causes the failure while it writes, repairs it, and checks that no write was lost."
         }

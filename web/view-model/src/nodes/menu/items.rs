@@ -35,7 +35,8 @@ impl MenuFacts {
                 items = self.verbs(&[Verb::TransferLeader, Verb::Promote]);
                 if matches!(allowed.state, State::Running | State::Paused) {
                     let label = "Send the form's write to it";
-                    items.push(item(Action::SendWrite, "put-here", label, ""));
+                    let explanation = "The client asks only this node, even if it doesn't lead.";
+                    items.push(item(Action::SendWrite, "put-here", label, explanation));
                 }
                 // A window keeps its node.
                 if !self.has_window {
@@ -89,9 +90,9 @@ impl MenuFacts {
         let mut leaving = [chosen, &[self.allowed.id]].concat();
         leaving.sort_unstable();
         let explanation = if chosen.is_empty() {
-            format!("It can no longer reach {}.", nodes(&behind))
+            format!("It will no longer reach {}.", nodes(&behind))
         } else {
-            format!("They can no longer reach {}.", nodes(&behind))
+            format!("They will no longer reach {}.", nodes(&behind))
         };
         (!behind.is_empty()).then(|| (format!("Cut off {}", nodes(&leaving)), explanation))
     }
@@ -130,7 +131,9 @@ impl MenuFacts {
             Verb::Stop if allowed.state == State::Failed => {
                 "Keeps it down, so that it doesn't restart by itself."
             }
-            Verb::Stop if passes_on_lead => "Ends cleanly. A leader first passes on the lead.",
+            Verb::Stop if passes_on_lead => {
+                "Ends cleanly. A leader first hands over to another node."
+            }
             Verb::OpenTab if allowed.acts_as_leader && allowed.voters > 1 => {
                 "It restarts there, so it gives up the lead."
             }
@@ -170,7 +173,7 @@ impl MenuFacts {
             "Restores those links, in both directions.".to_owned()
         } else {
             format!(
-                "Changes sides, so it is cut off from {}.",
+                "The node changes sides, and loses its links to {}.",
                 nodes(&neighbours)
             )
         };
@@ -220,8 +223,8 @@ impl MenuFacts {
         let setting = compaction::setting_label();
         items.push(if self.kept_entries > 0 {
             let explanation = format!(
-                "Takes a snapshot and drops the log entries that it covers, by setting “{setting}” to 0 for all nodes. \
-                 Use it on the leader while a follower is down."
+                "Takes a snapshot and deletes the log entries that it covers. “{setting}” stays 0 on all nodes until you undo that. \
+                 Crash a follower, write a key, and then use this on the leader."
             );
             item(Action::Compact, &self.test_id("compact"), compaction::COMPACT, &explanation)
         } else {

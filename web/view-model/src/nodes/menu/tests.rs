@@ -176,7 +176,7 @@ fn every_fault_is_explained_and_only_permanent_ones_are_marked() {
 
 #[test]
 fn explanations_follow_the_kind_of_cluster() {
-    let passes_on_lead = |menu| explanation(&menu, "stop-2").contains("passes on the lead");
+    let passes_on_lead = |menu| explanation(&menu, "stop-2").contains("hands over");
     assert!(passes_on_lead(healthy()));
     assert!(!passes_on_lead(MenuFacts {
         is_simulated: true,
@@ -214,7 +214,7 @@ fn only_a_simulated_node_with_an_election_timer_can_time_out() {
 fn a_partition_leaves_a_node_on_each_side() {
     let (label, consequence) = healthy().cut_off_with(&[1]).expect("node 3 stays behind");
     assert_eq!(label, "Cut off nodes 1 and 2");
-    assert_eq!(consequence, "They can no longer reach node 3.");
+    assert_eq!(consequence, "They will no longer reach node 3.");
     assert_eq!(healthy().cut_off_with(&[1, 3]), None);
     let split = MenuFacts {
         sides: vec![vec![1, 2], vec![3]],
@@ -223,7 +223,7 @@ fn a_partition_leaves_a_node_on_each_side() {
     assert!(!split.offers(Submenu::Partition));
     assert_eq!(
         explanation(&split, "join-3"),
-        "Changes sides, so it is cut off from node 1."
+        "The node changes sides, and loses its links to node 1."
     );
 }
 
