@@ -22,18 +22,25 @@ pub async fn nothing_jumps(case: &Case) -> Result<()> {
         tab.put("first", "1").await?;
         tab.says("keys", "first").await?;
         let watch = "harness.shifts = [];
+            // Nodes move on purpose when a wall comes or goes, and the guide makes room for a failover's result. That excuses the
+            // first shift after it. Shifts can be reported much later, so this notes when it happened.
             let shown = 0;
+            let changedAt = [];
+            new MutationObserver(() => {
+              const before = shown;
+              shown = !!document.querySelector('.wall') + 2 * !!document.querySelector('.last-result');
+              if (shown !== before) changedAt.push(performance.now());
+            }).observe(document.body, { subtree: true, childList: true });
             const name = ({ node }) => {
               const of = node?.nodeType === 1 ? node : node?.parentElement;
               return `${of?.closest('section')?.className}: ${of?.dataset?.testid ?? of?.className}`;
             };
             const place = ({ previousRect: from, currentRect: to }) => `${from.x},${from.y} to ${to.x},${to.y}`;
             new PerformanceObserver((list) => {
-              for (const { value, sources } of list.getEntries()) {
-                // Nodes move on purpose when a wall comes or goes, and the guide makes room for a failover's result.
-                const before = shown;
-                shown = !!document.querySelector('.wall') + 2 * !!document.querySelector('.last-result');
-                if (shown !== before) continue;
+              for (const { value, sources, startTime } of list.getEntries()) {
+                const isExcused = changedAt[0] <= startTime;
+                changedAt = changedAt.filter((time) => time > startTime);
+                if (isExcused) continue;
                 const of = sources.map((it) => `${name(it)} from ${place(it)}`);
                 harness.shifts.push({ value, of });
               }

@@ -8,6 +8,7 @@ const { steps } = tabraftExperiments.of(args);
 let status = await tabraft.status();
 const memberIds = () => status.nodes.filter(({ member }) => member).map(({ id }) => id);
 
+const REVIVE = { "In clusters of 2": "auto", Always: "all", Never: "manual" };
 const ACTIONS = [
   [/^Press Write/, () => press("put")],
   [/^Change the value/, (step) => tabraft.put("greeting", `changed in step ${step}`)],
@@ -16,7 +17,7 @@ const ACTIONS = [
   [/^Click the leader, then press “Cut off/, () => tabraft.partition([[status.leader], memberIds().filter((id) => id !== status.leader)])],
   [/^Click the leader, open “Remove/, () => tabraft.removeNode(status.leader)],
   [/^Add a node/, () => tabraft.addNode()],
-  [/crashed nodes” to (\w+)/, (_, [, revive]) => tabraft.configure({ revive })],
+  [/crashed nodes” to “(.+?)”/, (_, [, label]) => tabraft.configure({ revive: REVIVE[label] })],
 ];
 
 const asked = new Set();

@@ -257,8 +257,13 @@ pub async fn windows_fail_at_random(case: &Case) -> Result<()> {
 pub async fn windows_of_a_pair(case: &Case) -> Result<()> {
     let page = case.open_healthy(2, "&tick_ms=200").await?;
     let before = case.browser.windows().await?;
+    let leader = page.healthy(2).await?;
     page.call("openTab", json!([2])).await?;
     let tab = case.opened_tab(&before).await?;
+    if leader == 2 {
+        // The result of the hand-over takes the place of the welcome's button.
+        page.until("the('failover')").await?;
+    }
     let windows = open_all(case, &page, 2).await?;
     are_closed(case, &[tab]).await?;
     // Until the first page knows that node 2 runs again, it would restart node 1 itself.
