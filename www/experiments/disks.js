@@ -250,7 +250,7 @@ export const twoNodes = {
       { revive: "auto" },
       {
         title: "Turn automatic restarts on",
-        ask: "In Settings, set “Restart crashed nodes” to “With 2 nodes”.",
+        ask: "In Settings, set “Restart crashed nodes” to “In clusters of 2”.",
         why: "A tab now restarts a crashed node from its disk.",
       },
     ),

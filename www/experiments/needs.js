@@ -106,7 +106,7 @@ const LABELS = {
 };
 
 /** The page's labels of the values of `revive` and `rules`. @type {Record<string, string>} */
-const CHOICES = { auto: "“With 2 nodes”", all: "“Always”", manual: "“Never”", paper: "“The paper”", production: "“Browser tabs”" };
+const CHOICES = { auto: "“In clusters of 2”", all: "“Always”", manual: "“Never”", paper: "“The paper”", production: "“Browser tabs”" };
 
 /** The settings of an experiment that is about something which the paper's rules lack. @type {Partial<Tabraft.LiveSettings>} */
 export const PRODUCTION = { rules: "production", preVote: "auto", checkQuorum: "auto" };

@@ -76,6 +76,16 @@ pub fn heading(
     };
     let is_timeout = error.is_none_or(|error| error.code == Code::Timeout);
     let (tone, verdict) = match outcome {
+        WriteOutcome::Committed {
+            effect: Some(false),
+            ..
+        } => (
+            Tone::Neutral,
+            "was committed after all, but changed nothing",
+        ),
+        WriteOutcome::Committed { effect: None, .. } if kind == RequestKind::Swap => {
+            (Tone::Neutral, "was committed after all")
+        }
         WriteOutcome::Committed { .. } => (Tone::Good, "was committed after all"),
         WriteOutcome::Discarded(_) => (Tone::Bad, "was discarded"),
         WriteOutcome::Open(_) if is_timeout => (Tone::Doubtful, "timed out"),
@@ -89,7 +99,7 @@ pub fn heading(
         .map(str::trim_end);
     let mut sentences = Vec::from_iter(cause.map(str::to_owned));
     sentences.push(describe(outcome, kind));
-    if has_archive && tone == Tone::Good {
+    if has_archive && matches!(outcome, WriteOutcome::Committed { .. }) {
         sentences.push("The archive may not have it yet.".to_owned());
     }
     Some(Heading {
@@ -104,7 +114,7 @@ fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
         WriteOutcome::Committed { index, effect } => {
             let remark = match (kind, effect) {
                 (RequestKind::Delete, Some(false)) => " The key did not exist.",
-                (RequestKind::Swap, Some(false)) => " The comparison failed, so nothing changed.",
+                (RequestKind::Swap, Some(false)) => " The comparison failed.",
                 (RequestKind::Swap, None) => " Read the key to see whether the comparison matched.",
                 _ => "",
             };
@@ -131,6 +141,9 @@ fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
         }) => {
             let prospect = if *is_overruled {
                 "A newer leader has committed other entries, which will replace it."
+            } else if copies.len() > 1 {
+                // An entry can be in a majority of logs, but only in memory, or without the leader's knowing.
+                "It can still be committed or discarded: a leader must first learn that a majority has it on disk."
             } else {
                 "It can still be committed or discarded."
             };
@@ -145,7 +158,7 @@ fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
                 .to_owned()
         }
         WriteOutcome::Open(Whereabouts::NotFound { silent }) => format!(
-            "{}, so this write may be waiting there. No other node has it in its log.",
+            "{}, so the page can't look for this write there. No other node has it in its log.",
             with_verb(silent, "doesn't answer", "don't answer")
         ),
         WriteOutcome::Unknown(missing) => {

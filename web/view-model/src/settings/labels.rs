@@ -30,7 +30,7 @@ pub fn explanation(setting: &Setting, settings: &Settings, voters: usize) -> Str
 /// The label of a value in a list. `choice` is the value as in the URL.
 pub fn choice_label<'a>(setting: &Setting, choice: &'a str) -> &'a str {
     match (setting.name, choice) {
-        ("revive", "auto") => "With 2 nodes",
+        ("revive", "auto") => "In clusters of 2",
         ("revive", "all") => "Always",
         ("revive", "manual") => "Never",
         ("rules", "paper") => Behaviour::Paper.label(),

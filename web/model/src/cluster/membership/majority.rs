@@ -43,7 +43,7 @@ impl NewVoters {
         let missing: Vec<String> = missing.map(|voter| format!("node {voter}")).collect();
         let sentence = format!(
             "Node {id} stays a {role}. {condition} its vote, writes would need {} of {} voters, but \
-             the leader reaches only {}. First start, resume or reconnect {}, or replace it if its data is lost.",
+             the leader reaches only {}. First start, resume or reconnect {}. Repair its disk if that hangs, or replace it if its data is lost.",
             self.majority(),
             self.voters.len(),
             reachable.len(),

@@ -35,7 +35,11 @@ impl MenuFacts {
                 items = self.verbs(&[Verb::TransferLeader, Verb::Promote]);
                 if matches!(allowed.state, State::Running | State::Paused) {
                     let label = "Send the form's write to it";
-                    let explanation = "The client asks only this node, even if it doesn't lead.";
+                    let explanation = if self.has_paper_rules {
+                        "A node that doesn't lead refuses the write."
+                    } else {
+                        "A follower forwards the write to its leader."
+                    };
                     items.push(item(Action::SendWrite, "put-here", label, explanation));
                 }
                 // A window keeps its node.
