@@ -104,7 +104,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     .await?;
     let look = "return document.querySelector('[data-testid=run] .hint').title";
     let settings: String = tab.query(look).await?;
-    ensure!(settings.contains("tick_ms=60"), "{settings}");
+    ensure!(settings.contains("election timeout: 600 ms"), "{settings}");
 
     tab.shows_write().await?;
     tab.claims("result", "Live").await?;

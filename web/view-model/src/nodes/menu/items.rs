@@ -35,7 +35,9 @@ impl MenuFacts {
                 items = self.verbs(&[Verb::TransferLeader, Verb::Promote]);
                 if matches!(allowed.state, State::Running | State::Paused) {
                     let label = "Send the form's write to it";
-                    let explanation = if self.has_paper_rules {
+                    let explanation = if allowed.acts_as_leader {
+                        ""
+                    } else if self.has_paper_rules {
                         "A node that doesn't lead refuses the write."
                     } else {
                         "A follower forwards the write to its leader."
