@@ -9,7 +9,7 @@ use anyhow::{Context, Result};
 
 use crate::cell::{Cell, Durability, IN_FLIGHT, Op, SIZES, Shape, Who};
 use crate::results::Results;
-use crate::summary::{Row, archive_rows, fault_rows, figure, headlines, rows, waits};
+use crate::summary::{figure, headlines, tables};
 
 /// Prints what is being measured.
 pub struct Progress {
@@ -119,21 +119,15 @@ pub fn publish(path: &Path) -> Result<()> {
         )?;
     }
     // The first table has the date and the machine. Another one only has them if it is from another run.
-    let has_main_table = !rows(&all).is_empty();
-    for (mark, rows) in [
-        ("figures", rows(&all)),
-        ("faults", fault_rows(&all)),
-        ("waits", waits(&all)),
-        ("archive", archive_rows(&all)),
-    ] {
-        if !rows.is_empty() {
-            let text = if has_main_table && mark != "figures" {
-                rows_table(&rows)
-            } else {
-                summary(&all, &rows)
-            };
-            put(&project.join("docs/speed.md"), mark, &text)?;
-        }
+    let tables = tables(&all);
+    let has_main_table = tables.iter().any(|it| it.mark == "figures");
+    for table in tables {
+        let text = if has_main_table && table.mark != "figures" {
+            table.markdown
+        } else {
+            format!("{}\n{}", conditions(&all), table.markdown)
+        };
+        put(&project.join("docs/speed.md"), table.mark, &text)?;
     }
     println!(
         "README.md and docs/speed.md have the figures of {}.",
@@ -155,13 +149,8 @@ fn put(page: &Path, mark: &str, figures: &str) -> Result<()> {
     Ok(())
 }
 
-/// The date, the machine, and the main figures.
-fn summary(all: &Results, rows: &[Row]) -> String {
-    let mut text = String::new();
-    let mut say = |line: &str| {
-        text.push_str(line);
-        text.push('\n');
-    };
+/// A paragraph that says when and on which machine the benchmark ran.
+fn conditions(all: &Results) -> String {
     let machine = &all.machine;
     let etcd = machine
         .etcd
@@ -174,44 +163,34 @@ fn summary(all: &Results, rows: &[Row]) -> String {
     let rounds = match all.rounds.len() {
         0 => String::new(),
         count => format!(
-            "{count} rounds; a run lasts {} s. ",
+            " It had {count} rounds, and measured each load for {} s.",
             all.options.run_ms as f64 / 1e3
         ),
     };
-    say(&format!(
-        "{}, {} x {}, {:.0} GiB, {}; {}, {etcd}, {dexie}; commit {}; load {:.1} before, {:.1} after. \
-         {rounds}All of it took {:.0} minutes.",
+    format!(
+        "The benchmark ran on {} at commit {}, and took {:.0} minutes.{rounds}\n\
+         The machine had {} x {}, {:.0} GiB of memory and {}.\n\
+         The software was {}, {etcd} and {dexie}. The load average was {:.1} before the benchmark and {:.1} after it.\n",
         machine.date,
+        machine.commit,
+        all.seconds / 60.0,
         machine.processors,
         machine.processor,
         machine.memory_gib,
         machine.kernel,
         machine.browser,
-        machine.commit,
         machine.load_before,
         machine.load_after,
-        all.seconds / 60.0,
-    ));
-    say("");
-    text + rows_table(rows).as_str()
-}
-
-fn rows_table(rows: &[Row]) -> String {
-    let lines = rows
-        .iter()
-        .map(|row| format!("| {} | {} |\n", row.what, row.got));
-    format!("| | |\n|---|---|\n{}", String::from_iter(lines))
+    )
 }
 
 /// All tables as Markdown.
 pub fn markdown(all: &Results) -> String {
-    let rows: Vec<Row> = rows(all)
-        .into_iter()
-        .chain(fault_rows(all))
-        .chain(waits(all))
-        .chain(archive_rows(all))
-        .collect();
-    let mut text = summary(all, &rows);
+    let mut text = conditions(all);
+    for it in tables(all) {
+        text.push('\n');
+        text.push_str(&it.markdown);
+    }
     let mut say = |line: &str| {
         text.push_str(line);
         text.push('\n');

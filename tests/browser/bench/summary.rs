@@ -1,15 +1,50 @@
-//! The main figures of a run, as rows of a table. What wasn't measured has no row.
+//! The main figures of a run, as Markdown tables. What wasn't measured has no row, and a table without rows is left out.
 
 use crate::cell::{Who, median, sorted};
 use crate::failover::Downtimes;
 use crate::faults::{Faults, Waits};
 use crate::results::Results;
 use crate::turns::Turn;
-use crate::{archive, pair};
+use crate::{archive, builds, pair};
 
-pub struct Row {
-    pub what: &'static str,
-    pub got: String,
+pub struct Table {
+    /// The name in the comments `<!-- name: begin -->` and `<!-- name: end -->` around this table in `docs/speed.md`.
+    pub mark: &'static str,
+    pub markdown: String,
+}
+
+/// A row's name, and its other cells if they were measured. The cells are separated by ` | `.
+type Row = (&'static str, Option<String>);
+
+/// Formats the rows that were measured. `header` has the names of the columns, separated by ` | `.
+fn table(mark: &'static str, header: &str, rows: &[Row]) -> Option<Table> {
+    let lines: Vec<String> = rows
+        .iter()
+        .filter_map(|(name, cells)| Some(format!("| {name} | {} |\n", cells.as_ref()?)))
+        .collect();
+    let rule = "---|".repeat(header.split('|').count());
+    let markdown = format!("| {header} |\n|{rule}\n{}", lines.concat());
+    (!lines.is_empty()).then_some(Table { mark, markdown })
+}
+
+/// Returns all tables for which the run has a figure.
+pub fn tables(all: &Results) -> Vec<Table> {
+    let tables = [
+        against_baseline(all),
+        against_etcd(all),
+        after_idling(all),
+        faults(all),
+        failover(all),
+        two_nodes(all),
+        both_nodes(all),
+        with_archive(all),
+        restores(all),
+        development_build(all),
+        other_release(all),
+        comparisons(all),
+        costs(all),
+    ];
+    tables.into_iter().flatten().collect()
 }
 
 /// Formats a number with three significant digits.
@@ -21,27 +56,28 @@ pub fn figure(value: f64) -> String {
     }
 }
 
-/// The median of the rounds' ratios, the lowest and the highest, and the median figures of both sides.
+/// Three cells: the median of each side, and the median of the rounds' ratios with the lowest and the highest.
 fn ratios<R>(rounds: &[R], pair: impl Fn(&R) -> Option<(f64, f64)>, unit: &str) -> Option<String> {
     let pairs: Vec<(f64, f64)> = rounds.iter().filter_map(pair).collect();
     let all = sorted(pairs.iter().map(|(ours, theirs)| ours / theirs));
     Some(format!(
-        "**{}** ({} to {}); {}{unit} against {}{unit}",
+        "{}{unit} | {}{unit} | **{}** ({} to {})",
+        figure(median(pairs.iter().map(|it| it.0))?),
+        figure(median(pairs.iter().map(|it| it.1))?),
         figure(median(all.iter().copied())?),
         figure(*all.first()?),
         figure(*all.last()?),
-        figure(median(pairs.iter().map(|it| it.0))?),
-        figure(median(pairs.iter().map(|it| it.1))?),
     ))
 }
 
+/// Three cells: both figures, and their quotient.
 fn ratio(ours: Option<f64>, theirs: Option<f64>, unit: &str) -> Option<String> {
     let (ours, theirs) = (ours?, theirs.filter(|it| *it > 0.0)?);
     Some(format!(
-        "{}; {}{unit} against {}{unit}",
-        figure(ours / theirs),
+        "{}{unit} | {}{unit} | {}",
         figure(ours),
-        figure(theirs)
+        figure(theirs),
+        figure(ours / theirs)
     ))
 }
 
@@ -49,324 +85,324 @@ fn ms(value: f64) -> String {
     format!("{} ms", figure(value))
 }
 
-/// The rows of the parts `pair` and `idle`. They have a table of their own, because they can be measured in two minutes.
-pub fn waits(all: &Results) -> Vec<Row> {
-    let after = |death: fn(&pair::Round) -> f64| {
-        let waits = Downtimes::of(all.pair.iter().map(death).collect());
-        waits.ok().map(|it| it.in_short())
-    };
-    let p50 = |latencies: &[f64]| median(latencies.iter().copied());
-    let rows = [
-        (
-            "two nodes: wait after the leader's crash",
-            after(|it| it.leader_ms),
-        ),
-        (
-            "two nodes: wait after the follower's crash",
-            after(|it| it.follower_ms),
-        ),
-        ("two nodes: wait after both crash", after(|it| it.both_ms)),
-        (
-            "that wait, relative to the one after the leader's crash",
-            ratios(&all.pair, |it| Some((it.both_ms, it.leader_ms)), " ms"),
-        ),
-        (
-            "a put after two idle seconds, p50, relative to the limit",
-            ratios(
-                &all.idle,
-                |it| p50(&it.ours_ms).zip(p50(&it.limit_ms)),
-                " ms",
-            ),
-        ),
-    ];
-    measured(&rows)
+/// Three cells: the median downtime, the longest downtime, and the number of crashes.
+fn downtimes(of: &Downtimes) -> String {
+    format!(
+        "{:.1} ms | {:.1} ms | {}",
+        of.p50_ms,
+        of.longest_ms,
+        of.all_ms.len()
+    )
 }
 
-pub fn fault_rows(all: &Results) -> Vec<Row> {
-    let spread = |waits: &[f64]| {
-        let waits = sorted(waits.iter().copied());
-        Some(format!(
-            "{} ({:.0} to {:.0}, {} trials)",
-            ms(median(waits.iter().copied())?),
-            waits.first()?,
-            waits.last()?,
-            waits.len()
-        ))
-    };
-    let ours = |waits: &Waits| {
-        Some(format!(
-            "{}; second writer {}",
-            spread(&waits.page_ms)?,
-            ms(median(waits.second_writer_ms.iter().copied())?)
-        ))
-    };
-    let Faults {
-        crash,
-        pause,
-        crash_in_tabs,
-    } = &all.faults;
-    measured(&[
-        ("the leader crashes: *Ordinary servers*", ours(crash)),
-        (
-            "… of that, from the first campaign on",
-            spread(&crash.after_campaign_ms),
-        ),
-        (
-            "the leader crashes: etcd, `SIGKILL`",
-            spread(&crash.etcd_ms),
-        ),
-        ("the leader is paused: *Ordinary servers*", ours(pause)),
-        (
-            "… of that, from the first campaign on",
-            spread(&pause.after_campaign_ms),
-        ),
-        (
-            "the leader is paused: etcd, `SIGSTOP`",
-            spread(&pause.etcd_ms),
-        ),
-        ("the leader crashes: *Browser tabs*", ours(crash_in_tabs)),
-    ])
-}
+const THROUGHPUT: &str = "Writes per second, with 256 concurrent writes";
+const LATENCY: &str = "Median latency of a single write";
+const NEW_TAB: &str = "Time to move a node into a new tab";
 
-/// The rows of the part `archive`, which have a table of their own, too.
-pub fn archive_rows(all: &Results) -> Vec<Row> {
-    let against_plain = |of: fn(&Turn) -> Option<f64>, unit| {
-        ratios(
-            &all.archive,
-            |round| of(&round.archived).zip(of(&round.plain)),
-            unit,
-        )
-    };
-    let restore = |of: fn(&archive::Round) -> f64| median(all.archive.iter().map(of)).map(ms);
-    let rows = [
-        (
-            "with an archive: puts/s with 256 in flight, relative to a plain pair",
-            against_plain(|turn| Some(turn.busy.per_second), "/s"),
-        ),
-        (
-            "with an archive: latency of a single put, p50, relative to a plain pair",
-            against_plain(|turn| turn.lone.p50_ms, " ms"),
-        ),
-        (
-            "restore of 1,000 keys, until the first acknowledged put",
-            restore(|round| round.small_restore_ms),
-        ),
-        (
-            "restore of 100,000 keys, until the first acknowledged put",
-            restore(|round| round.large_restore_ms),
-        ),
-    ];
-    measured(&rows)
-}
-
-/// The rows of all other parts.
-pub fn rows(all: &Results) -> Vec<Row> {
-    type Figure = fn(&Turn) -> Option<f64>;
-    let against_limit = |of: Figure, unit| {
+fn against_baseline(all: &Results) -> Option<Table> {
+    let compare = |of: fn(&Turn) -> Option<f64>, unit| {
         ratios(
             &all.rounds,
             |round| of(&round.ours).zip(of(&round.limit)),
             unit,
         )
     };
-    let against_etcd = |of: Figure, unit| {
+    let header = "Measurement | tabraft | Baseline | Ratio (range)";
+    let rows = [
+        (THROUGHPUT, compare(|it| Some(it.busy.per_second), "/s")),
+        (LATENCY, compare(|it| it.lone.p50_ms, " ms")),
+        (
+            "99th percentile of the latency, with 256 concurrent writes",
+            compare(|it| it.busy.p99_ms, " ms"),
+        ),
+    ];
+    table("figures", header, &rows)
+}
+
+fn against_etcd(all: &Results) -> Option<Table> {
+    let compare = |of: fn(&Turn) -> Option<f64>, unit| {
         ratios(
             &all.rounds,
             |round| of(&round.ours).zip(of(round.etcd.as_ref()?)),
             unit,
         )
     };
-    let worker = all.failover_worker.as_ref();
-    let lone_ms = median(all.rounds.iter().filter_map(|it| it.ours.lone.p50_ms));
-    let (download, work, hidden, front) = (
-        all.download.as_ref(),
-        all.work.as_ref(),
+    let header = "Measurement | tabraft | etcd | Ratio (range)";
+    let rows = [
+        (THROUGHPUT, compare(|it| Some(it.busy.per_second), "/s")),
+        (LATENCY, compare(|it| it.lone.p50_ms, " ms")),
+    ];
+    table("etcd", header, &rows)
+}
+
+fn after_idling(all: &Results) -> Option<Table> {
+    let p50 = |latencies: &[f64]| median(latencies.iter().copied());
+    let header = "Measurement | tabraft | Baseline | Ratio (range)";
+    let rows = [(
+        "Median latency of a write after two idle seconds",
+        ratios(
+            &all.idle,
+            |it| p50(&it.ours_ms).zip(p50(&it.limit_ms)),
+            " ms",
+        ),
+    )];
+    table("idle", header, &rows)
+}
+
+fn faults(all: &Results) -> Option<Table> {
+    let cells = |waits: &[f64], second_writer: &[f64]| {
+        let waits = sorted(waits.iter().copied());
+        Some(format!(
+            "{} | {:.0} to {:.0} ms | {} | {}",
+            ms(median(waits.iter().copied())?),
+            waits.first()?,
+            waits.last()?,
+            waits.len(),
+            median(second_writer.iter().copied()).map_or_else(|| "–".to_owned(), ms)
+        ))
+    };
+    let ours = |waits: &Waits| cells(&waits.page_ms, &waits.second_writer_ms);
+    let Faults {
+        crash,
+        pause,
+        crash_in_tabs,
+    } = &all.faults;
+    let header =
+        "The leader's fault | Cluster | Median downtime | Range | Trials | Second writer's median";
+    // Each name fills the first two columns.
+    let rows = [
+        ("Crash | tabraft with instant failover", ours(crash_in_tabs)),
+        ("Crash | tabraft with election timeouts", ours(crash)),
+        (
+            "Crash | tabraft with election timeouts, counted from the start of the first election",
+            cells(&crash.after_campaign_ms, &[]),
+        ),
+        ("Crash (`SIGKILL`) | etcd", cells(&crash.etcd_ms, &[])),
+        ("Pause | tabraft with election timeouts", ours(pause)),
+        (
+            "Pause | tabraft with election timeouts, counted from the start of the first election",
+            cells(&pause.after_campaign_ms, &[]),
+        ),
+        ("Pause (`SIGSTOP`) | etcd", cells(&pause.etcd_ms, &[])),
+    ];
+    table("faults", header, &rows)
+}
+
+fn failover(all: &Results) -> Option<Table> {
+    let header = "How the leader crashes | Median failover time | Longest | Crashes";
+    let rows = [
+        (
+            "Its worker is terminated",
+            all.failover_worker.as_ref().map(downtimes),
+        ),
+        (
+            "The process of its tab is killed",
+            all.failover_renderer.as_ref().map(downtimes),
+        ),
+    ];
+    table("failover", header, &rows)
+}
+
+fn two_nodes(all: &Results) -> Option<Table> {
+    let after = |crash: fn(&pair::Round) -> f64| {
+        let waits = Downtimes::of(all.pair.iter().map(crash).collect());
+        waits.ok().map(|it| downtimes(&it))
+    };
+    let header = "Which of the two nodes crashes | Median downtime | Longest | Crashes";
+    let rows = [
+        ("The leader", after(|it| it.leader_ms)),
+        ("The follower", after(|it| it.follower_ms)),
+        ("Both", after(|it| it.both_ms)),
+    ];
+    table("waits", header, &rows)
+}
+
+fn both_nodes(all: &Results) -> Option<Table> {
+    let header = "Measurement | Both nodes crash | Only the leader crashes | Ratio (range)";
+    let rows = [(
+        "Median downtime",
+        ratios(&all.pair, |it| Some((it.both_ms, it.leader_ms)), " ms"),
+    )];
+    table("both", header, &rows)
+}
+
+fn with_archive(all: &Results) -> Option<Table> {
+    let compare = |of: fn(&Turn) -> Option<f64>, unit| {
+        ratios(
+            &all.archive,
+            |round| of(&round.archived).zip(of(&round.plain)),
+            unit,
+        )
+    };
+    let header = "Measurement | With an archive | Without an archive | Ratio (range)";
+    let rows = [
+        (THROUGHPUT, compare(|it| Some(it.busy.per_second), "/s")),
+        (LATENCY, compare(|it| it.lone.p50_ms, " ms")),
+    ];
+    table("archive", header, &rows)
+}
+
+fn restores(all: &Results) -> Option<Table> {
+    let restore = |of: fn(&archive::Round) -> f64| median(all.archive.iter().map(of)).map(ms);
+    let header = "Keys to restore | Median time until the first acknowledged write";
+    let rows = [
+        ("1,000", restore(|round| round.small_restore_ms)),
+        ("100,000", restore(|round| round.large_restore_ms)),
+    ];
+    table("restores", header, &rows)
+}
+
+fn development_build(all: &Results) -> Option<Table> {
+    let compare = |of: fn(&builds::Turn) -> f64, unit| {
+        ratios(
+            &all.builds,
+            |round| Some((of(&round.development), of(&round.release))),
+            unit,
+        )
+    };
+    let header = "Measurement | Development build | Release build | Ratio (range)";
+    let rows = [
+        (THROUGHPUT, compare(|it| it.puts_per_second, "/s")),
+        (NEW_TAB, compare(|it| it.new_tab_ms, " ms")),
+    ];
+    table("builds", header, &rows)
+}
+
+/// Compares this release with the one in `BENCH_BASELINE`. This table is never published, so the manual has no marks for it.
+fn other_release(all: &Results) -> Option<Table> {
+    let compare = |of: fn(&builds::Turn) -> f64, unit| {
+        ratios(
+            &all.builds,
+            |round| Some((of(&round.release), of(round.baseline.as_ref()?))),
+            unit,
+        )
+    };
+    let header = "Measurement | This release | `BENCH_BASELINE` | Ratio (range)";
+    let rows = [
+        (THROUGHPUT, compare(|it| it.puts_per_second, "/s")),
+        (NEW_TAB, compare(|it| it.new_tab_ms, " ms")),
+    ];
+    table("other-release", header, &rows)
+}
+
+fn comparisons(all: &Results) -> Option<Table> {
+    let (worker, hidden, front) = (
+        all.failover_worker.as_ref(),
         all.hidden.as_ref(),
         all.front.as_ref(),
     );
+    let lone_ms = median(all.rounds.iter().filter_map(|it| it.ours.lone.p50_ms));
     let three = all.busy(Who::ThreeTabs);
+    let header = "Comparison | A | B | A divided by B";
     let rows = [
         (
-            "puts/s with 256 in flight, relative to the limit",
-            against_limit(|it| Some(it.busy.per_second), "/s"),
-        ),
-        (
-            "puts/s with 256 in flight, relative to etcd",
-            against_etcd(|it| Some(it.busy.per_second), "/s"),
-        ),
-        (
-            "latency of a single put, p50, relative to the limit",
-            against_limit(|it| it.lone.p50_ms, " ms"),
-        ),
-        (
-            "latency of a single put, p50, relative to etcd",
-            against_etcd(|it| it.lone.p50_ms, " ms"),
-        ),
-        (
-            "failover after the leader's worker is terminated",
-            worker.map(|it| it.in_short()),
-        ),
-        (
-            "from opening the page to the first write",
-            download.map(|it| ms(it.first_write_ms)),
-        ),
-        (
-            "puts/s with `make serve`, relative to the release",
-            ratios(
-                &all.builds,
-                |round| {
-                    Some((
-                        round.development.puts_per_second,
-                        round.release.puts_per_second,
-                    ))
-                },
-                "/s",
-            ),
-        ),
-        (
-            "wait for a node in a new tab with `make serve`, relative to the release",
-            ratios(
-                &all.builds,
-                |round| Some((round.development.new_tab_ms, round.release.new_tab_ms)),
-                " ms",
-            ),
-        ),
-        (
-            "that wait in the release, relative to the baseline",
-            ratios(
-                &all.builds,
-                |round| Some((round.release.new_tab_ms, round.baseline?.new_tab_ms)),
-                " ms",
-            ),
-        ),
-        (
-            "puts/s of the release, relative to the baseline",
-            ratios(
-                &all.builds,
-                |round| {
-                    Some((
-                        round.release.puts_per_second,
-                        round.baseline?.puts_per_second,
-                    ))
-                },
-                "/s",
-            ),
-        ),
-        (
-            "latency with 256 in flight, p99, relative to the limit",
-            against_limit(|it| it.busy.p99_ms, " ms"),
-        ),
-        (
-            "that failover, p50, in single puts",
+            "Median failover time after the leader's worker is terminated (A), and median latency of a single write (B)",
             ratio(worker.map(|it| it.p50_ms), lone_ms, " ms"),
         ),
         (
-            "failover after the leader's tab is killed",
-            all.failover_renderer.as_ref().map(|it| it.in_short()),
+            "99th percentile of a single write's latency, with all tabs hidden (A) and with the client's tab visible (B)",
+            hidden.and_then(|it| ratio(Some(it.hidden_p99_ms), Some(it.foreground_p99_ms), " ms")),
         ),
         (
-            "restart with a long log",
+            "Writes per second from a tab that draws the UI (A), and from a tab without a UI (B)",
+            front.and_then(|it| ratio(it.page(), it.plain(), "/s")),
+        ),
+        (
+            "Writes per second of tabraft (A), and of plain IndexedDB with one transaction per write (B)",
+            ratio(three, all.busy(Who::Plain), "/s"),
+        ),
+        (
+            "Linearizable reads per second (A), and writes per second (B)",
+            ratio(all.busy_reads(Who::ThreeTabs), three, "/s"),
+        ),
+        (
+            "Writes per second of five nodes (A), and of three nodes (B)",
+            ratio(all.busy(Who::FiveTabs), three, "/s"),
+        ),
+        (
+            "Writes per second of nine nodes (A), and of three nodes (B)",
+            ratio(all.busy(Who::NineTabs), three, "/s"),
+        ),
+    ];
+    table("comparisons", header, &rows)
+}
+
+fn costs(all: &Results) -> Option<Table> {
+    let (download, work, frames) = (
+        all.download.as_ref(),
+        all.work.as_ref(),
+        all.frames.as_ref(),
+    );
+    let rows = [
+        (
+            "Time from opening the page to the first acknowledged write, with a local server",
+            download.map(|it| ms(it.first_write_ms)),
+        ),
+        (
+            "Time from opening the page to the first acknowledged write, on a slow connection",
+            download.and_then(|it| it.slow_ms(|it| it.write_ms)).map(ms),
+        ),
+        (
+            "Time from opening the page until it is first drawn, on a slow connection",
+            download
+                .and_then(|it| it.slow_ms(|it| it.picture_ms))
+                .map(ms),
+        ),
+        (
+            "Download before the first write, compressed with brotli",
+            download.map(|it| format!("{} KB", it.brotli_bytes() / 1_000)),
+        ),
+        (
+            "Time to restart a follower that has a long log",
             all.restart
                 .as_ref()
                 .map(|it| format!("{} for {} entries", ms(it.ready_ms), it.entries)),
         ),
         (
-            "the first picture and the first write at 10 Mbit/s and 50 ms",
-            download.and_then(|it| {
-                Some(format!(
-                    "{} and {}",
-                    ms(it.slow_ms(|it| it.picture_ms)?),
-                    ms(it.slow_ms(|it| it.write_ms)?)
-                ))
-            }),
-        ),
-        (
-            "download before the first write, with brotli",
-            download.map(|it| format!("{} KB", it.brotli_bytes() / 1_000)),
-        ),
-        (
-            "time per write in the last tenth of a long run, relative to the first",
+            "Time for the last tenth of a long series of writes, divided by the time for the first tenth",
             all.long
                 .as_ref()
-                .map(|it| format!("{}; {} writes", figure(it.last_over_first), it.writes)),
+                .map(|it| format!("{} for {} writes", figure(it.last_over_first), it.writes)),
         ),
         (
-            "elections while all tabs are hidden",
-            hidden.map(|it| format!("{} in {} s", it.elections, it.seconds)),
+            "Elections while all tabs are hidden",
+            all.hidden
+                .as_ref()
+                .map(|it| format!("{} in {} s", it.elections, it.seconds)),
         ),
         (
-            "a single put in hidden tabs, p99, relative to the foreground",
-            hidden.and_then(|it| ratio(Some(it.hidden_p99_ms), Some(it.foreground_p99_ms), " ms")),
-        ),
-        (
-            "puts/s of the page in front, relative to a page without views",
-            front.and_then(|it| ratio(it.page(), it.plain(), "/s")),
-        ),
-        (
-            "frames per second under load",
-            all.frames.as_ref().map(|it| {
+            "Frames per second of the UI under load",
+            frames.map(|it| {
                 format!(
-                    "{} at {:.0} puts/s; the longest task has {} of processor time",
+                    "{} at {:.0} writes/s",
                     figure(it.frames_per_second),
-                    it.writes_per_second,
-                    ms(it.longest_processor_ms)
+                    it.writes_per_second
                 )
             }),
         ),
         (
-            "processor time of a single put",
-            work.map(|it| ms(it.put_ms)),
+            "CPU time of the longest task on the UI's main thread under load",
+            frames.map(|it| ms(it.longest_processor_ms)),
         ),
+        ("CPU time of a single write", work.map(|it| ms(it.put_ms))),
         (
-            "processor time of a put with 256 in flight",
+            "CPU time per write, with 256 concurrent writes",
             work.and_then(|it| Some(format!("{} µs", figure(it.busy_put_us?)))),
         ),
         (
-            "processor time of an idle second",
-            work.map(|it| {
-                format!(
-                    "{} with the page in front, {} with all tabs hidden",
-                    ms(it.front_ms),
-                    ms(it.hidden_ms)
-                )
-            }),
+            "CPU time per second of an idle cluster, with the client's tab visible",
+            work.map(|it| ms(it.front_ms)),
         ),
         (
-            "memory of a hidden tab with a node, beyond an empty tab",
+            "CPU time per second of an idle cluster, with all tabs hidden",
+            work.map(|it| ms(it.hidden_ms)),
+        ),
+        (
+            "Extra memory of a hidden tab that runs a node, compared with an empty tab",
             work.map(|it| format!("{:.0} MiB", it.tab_mib)),
         ),
-        (
-            "puts/s relative to IndexedDB with a transaction per put",
-            ratio(three, all.busy(Who::Plain), "/s"),
-        ),
-        (
-            "linearizable gets/s relative to puts/s",
-            ratio(all.busy_reads(Who::ThreeTabs), three, "/s"),
-        ),
-        (
-            "puts/s of five nodes, relative to three",
-            ratio(all.busy(Who::FiveTabs), three, "/s"),
-        ),
-        (
-            "puts/s of nine nodes, relative to three",
-            ratio(all.busy(Who::NineTabs), three, "/s"),
-        ),
     ];
-    measured(&rows)
-}
-
-/// What a row is about, and its figures if they were measured.
-type Labelled = (&'static str, Option<String>);
-
-fn measured(rows: &[Labelled]) -> Vec<Row> {
-    rows.iter()
-        .filter_map(|(what, got)| {
-            Some(Row {
-                what,
-                got: got.clone()?,
-            })
-        })
-        .collect()
+    table("costs", "Measurement | Result", &rows)
 }
 
 /// The table of the README, if the run has all of its figures.
@@ -384,34 +420,34 @@ pub fn headlines(all: &Results) -> Option<String> {
     };
     let rows = [
         (
-            "Writes per second, 256 at a time",
+            THROUGHPUT,
             figure(ours(|it| Some(it.busy.per_second))?),
             figure(etcd(|it| Some(it.busy.per_second))?),
         ),
         (
-            "A single write",
+            "Latency of a single write",
             ms(ours(|it| it.lone.p50_ms)?),
             ms(etcd(|it| it.lone.p50_ms)?),
         ),
         (
-            "Wait after the leader's crash, as *Ordinary servers*",
+            "Downtime after the leader crashes, if followers wait for an election timeout",
             wait(&all.faults.crash.page_ms)?,
             wait(&all.faults.crash.etcd_ms)?,
         ),
         (
-            "Wait after the leader's pause, as *Ordinary servers*",
+            "Downtime after the leader freezes, if followers wait for an election timeout",
             wait(&all.faults.pause.page_ms)?,
             wait(&all.faults.pause.etcd_ms)?,
         ),
         (
-            "Wait after the leader's crash, as *Browser tabs*",
+            "Downtime after the leader crashes, if the browser reports the crash (the default)",
             wait(&all.faults.crash_in_tabs.page_ms)?,
-            "–".to_owned(),
+            "not applicable".to_owned(),
         ),
     ];
     let lines = rows.map(|(what, ours, etcd)| format!("| {what} | {ours} | {etcd} |\n"));
     Some(format!(
-        "| | tabraft | etcd {} |\n|---|---|---|\n{}",
+        "| Median for three nodes | tabraft | etcd {} |\n|---|---|---|\n{}",
         all.machine.etcd.as_deref()?,
         lines.concat()
     ))
