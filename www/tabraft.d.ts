@@ -137,6 +137,8 @@ declare namespace Tabraft {
     reset(options: { confirm: true }): Promise<Stored & { left: { name: string; reason: string }[] }>;
   };
 
+  // docs/console.md lists all values of `code`. Two concern guided experiments: `STOPPED` means that one was ended early, and
+  // `EXPERIMENT`, which only the page's UI uses, means that one failed for another reason.
   /** What calls reject with. `node` is the node that a change of members was adding or changing. */
   type ApiError = Error & { code: string; node?: number };
   type Value = string | Uint8Array;
@@ -266,7 +268,7 @@ declare namespace Tabraft {
     of(id: string): Experiment | undefined;
     /** Adds an experiment, or replaces the one with the same id. */
     add(experiment: Experiment): void;
-    /** Ends the running experiment, runs this one and returns its outcome. Rejects with `Moved` if another tab takes over. */
+    /** Ends the running experiment, runs this one and returns its outcome. Rejects with `Moved` if another tab takes over, and with the code `STOPPED` if it is ended. */
     run(id: string, byItself?: boolean | Options, tell?: Tell, paced?: boolean): Promise<Finding[]>;
     /** What keeps an experiment from starting, or nothing. Waits up to `patienceMs` for it to go away. */
     obstacle(id: string, patienceMs?: number): Promise<Obstacle | undefined>;
