@@ -122,7 +122,13 @@ fn documents() -> Vec<PathBuf> {
     let is_markdown = |path: &PathBuf| path.extension().is_some_and(|it| it == "md");
     let mut documents: Vec<PathBuf> = docs.filter(is_markdown).collect();
     documents.sort();
-    let beside = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md"];
+    let beside = [
+        "README.md",
+        "ARCHITECTURE.md",
+        "CHANGELOG.md",
+        "web/ui/README.md",
+        "web/view-model/README.md",
+    ];
     documents.extend(beside.map(|name| root.join(name)));
     documents
 }

@@ -31,7 +31,7 @@ fn workflows() -> String {
 
 #[test]
 fn every_command_installs_the_same_trunk() {
-    let files = ["README.md", "docs/program.md", "web/program/build.rs"];
+    let files = ["docs/systems.md", "docs/program.md", "web/program/build.rs"];
     let text = files.map(read).concat() + &workflows();
     let trunk = version("web/setup.sh", "\nTRUNK=");
     assert_eq!(

@@ -1,4 +1,4 @@
-//! The manual's chapters: the README, and what the tables of its section "Documentation" list.
+//! The manual's chapters: the README, the table of contents, and the pages that its tables list.
 
 use std::collections::HashMap;
 use std::fs;
@@ -9,6 +9,8 @@ use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
 /// The name of the README's page.
 pub const FIRST: &str = "index";
+
+const CONTENTS: &str = "docs/contents.md";
 
 pub struct Chapter {
     /// Relative to the project.
@@ -31,25 +33,24 @@ pub fn read_all(project: &Path) -> Result<Vec<Chapter>> {
         name: FIRST.to_owned(),
         ..Chapter::read(project, "README.md", "Overview", "")?
     };
-    let (mut chapters, mut section, mut group) = (Vec::new(), String::new(), String::new());
-    let mut events = readme.events();
+    let contents = Chapter::read(project, CONTENTS, "Contents", "")?;
+    let mut listed = Vec::new();
+    let mut group = String::new();
+    let mut events = contents.events();
     while let Some(event) = events.next() {
         match event {
-            Event::Start(tag @ Tag::Heading { .. }) => {
-                section = text_until(&mut events, tag.to_end())
-            }
             Event::Start(Tag::TableHead) => group = text_until(&mut events, TagEnd::TableCell),
-            Event::Start(Tag::TableRow) if section == "Documentation" => {
+            Event::Start(Tag::TableRow) => {
                 if let Some(Event::Start(Tag::Link { dest_url, .. })) = events.nth(1) {
                     let title = text_until(&mut events, TagEnd::Link);
-                    chapters.push(Chapter::read(project, &dest_url, &title, &group)?);
+                    let path = contents.resolve(&dest_url);
+                    listed.push(Chapter::read(project, &path, &title, &group)?);
                 }
             }
             _ => {}
         }
     }
-    chapters.insert(0, readme);
-    Ok(chapters)
+    Ok([readme, contents].into_iter().chain(listed).collect())
 }
 
 impl Chapter {

@@ -15,6 +15,12 @@ use self::render::{Renderer, escape};
 
 pub(crate) const FOLDER: &str = "manual/";
 const TEMPLATE: &str = include_str!("page.html");
+/// Chapters of released builds that are now part of another chapter, with their new places. Bookmarks and links still name them.
+const MOVED: [(&str, &str); 3] = [
+    ("archive", "two-nodes.html#the-archive"),
+    ("endurance", "two-nodes.html#the-endurance-run"),
+    ("puzzles", "course.html#puzzles"),
+];
 
 /// Adds the manual of `project` to the `build`. Links to source files lead to `repository`, or else become text.
 pub fn write(project: &Path, build: &Path, repository: Option<&str>) -> Result<()> {
@@ -50,7 +56,19 @@ pub fn write(project: &Path, build: &Path, repository: Option<&str>) -> Result<(
         write_page(&chapter.name, &chapter.title, &render(false)?)?;
         all += &render(true)?;
     }
+    for (name, target) in MOVED {
+        fs::write(folder.join(format!("{name}.html")), redirect(target))?;
+    }
     Ok(write_page("all", "All chapters", &all)?)
+}
+
+/// A page that leads to `target`. A static server can't be told to redirect.
+fn redirect(target: &str) -> String {
+    format!(
+        "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\" />\n\
+         <meta http-equiv=\"refresh\" content=\"0; url={target}\" />\n<title>tabraft manual</title>\n\
+         <p>This chapter is now <a href=\"{target}\">part of another chapter</a>.</p>\n</html>\n"
+    )
 }
 
 /// The list of chapters, with the sections of the current one.

@@ -147,11 +147,17 @@ fn label_cells(events: &mut [Event]) {
     }
 }
 
-/// The width and height in the header of a PNG or GIF.
+/// The width and height in the header of a PNG, GIF or SVG.
 fn picture_size(bytes: &[u8]) -> Option<(u32, u32)> {
     let png = |at: usize| Some(u32::from_be_bytes(*bytes.get(at..)?.first_chunk()?));
     let gif = |at: usize| Some(u16::from_le_bytes(*bytes.get(at..)?.first_chunk()?).into());
+    let svg = |name: &str| {
+        let (tag, _) = str::from_utf8(bytes).ok()?.split_once('>')?;
+        let (_, rest) = tag.split_once(&format!(" {name}=\""))?;
+        rest.split('"').next()?.parse().ok()
+    };
     match bytes.first_chunk()? {
+        b"<svg" => svg("width").zip(svg("height")),
         b"\x89PNG" => png(16).zip(png(20)),
         b"GIF8" => gif(6).zip(gif(8)),
         _ => None,

@@ -89,6 +89,26 @@ fn the_manual_has_every_document_and_picture() {
     assert!(pages["teaching.html"].contains("href=\"../?begin&amp;question="));
 }
 
+#[test]
+fn every_picture_has_its_size() {
+    let (_build, pages) = build(None);
+    for image in pages["all.html"].split("<img src=\"pictures/").skip(1) {
+        let (tag, _) = image.split_once("/>").unwrap();
+        assert!(tag.contains(" width=\""), "{tag}");
+    }
+}
+
+#[test]
+fn the_urls_of_released_chapters_still_lead_somewhere() {
+    let (_build, pages) = build(None);
+    let released = "architecture archive changelog console course designs development disk endurance etcd experiments failures \
+                    hosting limits measure page parameters program puzzles raft-rs room runs shortcuts simulation speed storage \
+                    story systems teaching";
+    for name in released.split_whitespace() {
+        assert!(pages.contains_key(&format!("{name}.html")), "{name}");
+    }
+}
+
 /// Such as `<key>` outside of code, which a browser would hide.
 #[test]
 fn no_text_of_the_manual_is_taken_for_html() {

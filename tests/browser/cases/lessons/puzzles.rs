@@ -102,7 +102,7 @@ pub async fn puzzle_by_finger(case: &Case) -> Result<()> {
     tab.until("document.documentElement.scrollHeight <= innerHeight && document.documentElement.scrollWidth <= innerWidth").await
 }
 
-/// Makes the picture of docs/puzzles.md.
+/// Makes the picture of docs/course.md.
 pub async fn pictures_of_a_puzzle(case: &Case) -> Result<()> {
     let tab = case.open("main", "&puzzle=restriction&moves=P1X12").await?;
     tab.on_screen(Screen::new(1280, 720, false)).await?;
