@@ -80,6 +80,11 @@ pub struct Server {
 impl Server {
     /// Serves `dist` under `mount`, which begins and ends with a slash.
     pub async fn start(dist: &Path, mount: &str) -> Result<Self> {
+        Self::start_on(crate::port::unused()?, dist, mount).await
+    }
+
+    /// Does the same on this port.
+    pub async fn start_on(port: u16, dist: &Path, mount: &str) -> Result<Self> {
         ensure!(
             dist.join("index.html").is_file(),
             "{} has no index.html: run `make build` or `make serve` first, or set TABRAFT_DIST",
@@ -95,7 +100,6 @@ impl Server {
             heard: Mutex::default(),
             scripts: Mutex::default(),
         });
-        let port = crate::port::unused()?;
         let listener = TcpListener::bind(("127.0.0.1", port)).await?;
         let runtime = Mutex::new(Some(serve(&shared, listener)?));
         Ok(Self {

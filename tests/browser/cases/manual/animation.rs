@@ -3,8 +3,9 @@
 use std::process::Stdio;
 
 use tabraft_browser_tests::browser::Purpose;
-use tabraft_browser_tests::case::{Home, workspace};
+use tabraft_browser_tests::case::{Home, dist, workspace};
 use tabraft_browser_tests::prelude::*;
+use tabraft_browser_tests::server::Server;
 use tokio::io::AsyncWriteExt;
 use tokio::process::Command;
 
@@ -18,11 +19,15 @@ const REOPEN_BUTTON: &str = "
 
 /// Three windows count. The leader's is closed, another node takes over, and the window returns.
 pub async fn animation(_: &Case) -> Result<()> {
-    let case = Case::start_in(
+    let mut case = Case::start_in(
         Home::new(Purpose::Desktop, Kind::Chromium).await?,
         "animation",
     )
     .await?;
+    // The windows show their URL, which should be the one that the README names.
+    case.server = Server::start_on(8080, &dist(), "/")
+        .await
+        .context("the animation needs port 8080; stop `make serve` first")?;
     let outcome = record(&case).await;
     case.end().await.and(outcome)
 }
