@@ -347,7 +347,8 @@ pub async fn trials_pile_nothing_up(case: &Case) -> Result<()> {
 
 pub async fn pictures_of_a_measurement(case: &Case) -> Result<()> {
     let tab = case.open_at(&case.server.page("")).await?;
-    tab.on_screen(Screen::new(1280, 800, false)).await?;
+    // On a lower screen, the form would scroll, and the picture would cut a control in half.
+    tab.on_screen(Screen::new(1280, 920, false)).await?;
     tab.healthy(3).await?;
     tab.press("question-0").await?;
     for trials in 1..=15 {
