@@ -162,3 +162,22 @@ pub async fn etcd_answers_lost(case: &Case) -> Result<()> {
     case.forget_errors().await?;
     trio.end().await
 }
+
+/// The page can't read etcd's log, so it says that the outcome of the form's write is unknown.
+pub async fn etcd_outcome_is_unknown(case: &Case) -> Result<()> {
+    let trio = Trio::of(1, &["--cors=*"]).await?;
+    trio.healthy().await?;
+    let middle = Middleman::start(&trio.url(0)).await?;
+    let tab = open(case, &middle.url).await?;
+    tab.put("k", "before").await?;
+    middle.lose("/v3/kv/txn", 1);
+    tab.press("put").await?;
+    let said = tab.fails("result", "TIMEOUT").await?;
+    ensure!(
+        said.contains("greeting = hello has an unknown outcome"),
+        "{said}"
+    );
+    leave(case, &[&tab]).await?;
+    case.forget_errors().await?;
+    trio.end().await
+}

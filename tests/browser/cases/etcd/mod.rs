@@ -22,6 +22,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, copying::etcd_large_values),
     entry!(CHROMIUM of BOTH, load::etcd_load),
     entry!(CHROMIUM of BOTH, lost_answers::etcd_answers_lost),
+    entry!(CHROMIUM, lost_answers::etcd_outcome_is_unknown),
     entry!(CHROMIUM of BOTH, wrong_endpoints::etcd_wrong_endpoints),
     entry!(CHROMIUM, wrong_endpoints::etcd_same_id),
     entry!(CHROMIUM, accessibility::etcd_pages),
