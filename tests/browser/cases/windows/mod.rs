@@ -183,16 +183,16 @@ pub async fn view_of_a_node(case: &Case) -> Result<()> {
     shows("follower", "follower").await?;
     ensure!(!view.has("guide").await?, "it has built the whole page");
     view.press_put().await?;
-    view.until("the('own-data').textContent.includes('ciao')")
+    view.until("the('own-data').textContent.includes('ahoj')")
         .await?;
     view.press("card-cut-off-3").await?;
     page.put("greeting", "later").await?;
     shows("pre-vote", "precandidate").await?;
-    view.until("the('own-data').textContent.includes('ciao')")
+    view.until("the('own-data').textContent.includes('ahoj')")
         .await?;
     view.press("card-crash-3").await?;
     shows("crashed", "stopped").await?;
-    view.until("the('own-log').textContent.includes('ciao')")
+    view.until("the('own-log').textContent.includes('ahoj')")
         .await?;
     view.press("card-start-3").await?;
     view.press("card-reconnect-3").await?;
