@@ -138,7 +138,7 @@ impl Failover {
                 "tabraft told node {winner} to start an election. Ordinary servers wait for a timeout."
             ),
             CampaignCause::Timeout => {
-                format!("Node {winner} had heard no leader for an election timeout.")
+                format!("Node {winner}'s election timeout ran out.")
             }
             CampaignCause::Transfer(old) => {
                 format!("Node {old} asked node {winner} to start an election at once.")

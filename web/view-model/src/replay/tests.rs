@@ -645,9 +645,9 @@ fn an_outage_is_timed_from_its_cause() {
             "Node 1 crashed. 11.01 s until node 2 took over. No leader could be elected until a majority was back.",
             "Node 1 lost its majority. 31.01 s until node 2 took over. No leader could be elected until a majority was back.",
             "Node 1 was cut off from nodes 2 and 3. 21.01 s until node 2 took over. No leader could be elected until a majority was back.",
-            "Node 1 was paused. 11.01 s until node 2 took over. Node 2 had heard no leader for an election timeout.",
-            "Node 1 was cut off from nodes 2 and 3. 1.01 s until node 2 took over. Node 2 had heard no leader for an election timeout.",
-            "Node 2 heard from no leader. Node 2 won term 3. Node 2 had heard no leader for an election timeout.",
+            "Node 1 was paused. 11.01 s until node 2 took over. Node 2's election timeout ran out.",
+            "Node 1 was cut off from nodes 2 and 3. 1.01 s until node 2 took over. Node 2's election timeout ran out.",
+            "Node 2 heard from no leader. Node 2 won term 3. Node 2's election timeout ran out.",
         ]
     );
 }
