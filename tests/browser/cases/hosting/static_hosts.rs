@@ -136,8 +136,13 @@ pub async fn another_project_at_the_address(case: &Case) -> Result<()> {
     keep(case, &tab, &build).await?;
     tab.ensure_value("before", "1").await?;
     // Now the server has nothing at this address.
-    case.server
-        .behave(|_, _| Some((StatusCode::NOT_FOUND, "no-such-page").into_response()));
+    case.server.behave(|path, _| {
+        Some(match path {
+            // The browser may ask for this after the case has cleared its errors.
+            "/favicon.ico" => StatusCode::NO_CONTENT.into_response(),
+            _ => (StatusCode::NOT_FOUND, "no-such-page").into_response(),
+        })
+    });
     tab.navigate(&url).await?;
     says(&tab, "no-such-page").await?;
     case.forget_errors().await
