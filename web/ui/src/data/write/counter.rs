@@ -1,4 +1,4 @@
-//! *Keep writing*: its switch, a bar for each second, and how many writes were saved or lost.
+//! *Keep writing*: its switch, a bar for each second, and how many writes were committed or lost.
 
 use leptos::prelude::*;
 

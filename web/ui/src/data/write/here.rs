@@ -26,7 +26,7 @@ pub fn WriteHere(
     let (a_key, a_value) = (Example::new(&["greeting"]), Example::new(EXAMPLE_VALUES));
     // Each window begins with another value, so that its write shows. The page's own form has used the first two.
     a_value.at.set_value(Some(
-        (node.read_untracked().id + 1) as usize % EXAMPLE_VALUES.len(),
+        node.read_untracked().id.wrapping_add(1) as usize % EXAMPLE_VALUES.len(),
     ));
     let [key, value] = [a_key, a_value]
         .map(|example| RwSignal::new(example.text().unwrap_or_default().to_owned()));
