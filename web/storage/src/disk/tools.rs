@@ -51,7 +51,8 @@ pub async fn corrupt(
     let keys = keys.collect::<Result<Vec<_>, _>>()?;
     let chosen = match place {
         Place::Last => keys.last(),
-        Place::Middle => keys.get(keys.len() / 2),
+        // Of two rows, this takes the first one, so that it differs from `Last`.
+        Place::Middle => keys.get((keys.len() / 2).min(keys.len().saturating_sub(2))),
     };
     let chosen = whole(*chosen.ok_or(DiskError::Nothing)?)?;
     let value = rows

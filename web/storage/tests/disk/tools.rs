@@ -121,6 +121,16 @@ async fn one_bit_of_one_row_is_flipped() {
 }
 
 #[wasm_bindgen_test]
+async fn the_middle_is_the_last_record_only_if_there_is_no_other() {
+    for (records, wanted) in [(1, 1), (2, 1), (3, 2)] {
+        let cluster = fresh("short-wal");
+        drop(filled(&cluster, records).await);
+        let (row, _) = flip(&cluster, Stored::Wal, Place::Middle).await;
+        assert_eq!(row, wanted, "with {records} records");
+    }
+}
+
+#[wasm_bindgen_test]
 async fn what_was_damaged_on_purpose_is_named() {
     for (place, wanted) in [(Place::Last, 4), (Place::Middle, 3)] {
         let cluster = fresh("named");
