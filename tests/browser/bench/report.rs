@@ -163,7 +163,7 @@ fn conditions(all: &Results) -> String {
     let rounds = match all.rounds.len() {
         0 => String::new(),
         count => format!(
-            " It had {count} rounds, and measured each load for {} s.",
+            " It had {count} rounds, and each measurement of writes lasted {} s.",
             all.options.run_ms as f64 / 1e3
         ),
     };

@@ -163,7 +163,7 @@ pub fn table(rows: &[Row]) -> String {
         |turn| turn.idle_ms,
         |turn| turn.writing_ms,
     ];
-    let mut text = "| nodes in | opening one | closing the leader's | an idle second | a second of Keep writing |\n|---|---|---|---|---|".to_owned();
+    let mut text = "| Where the nodes run | Time to move a node | Failover time | CPU time per idle second | CPU time per second of writing |\n|---|---|---|---|---|".to_owned();
     for row in rows {
         let cells = columns.map(|column| {
             format!(
