@@ -338,7 +338,7 @@ for_build() {
   for_serve
   get_wasm_opt
   optional wasm-split get_wasm_split
-  # The split needs a browser. Without it, the first download is nearly twice as large.
+  # The split needs a browser. Without it, the first download is larger.
   optional Chromium get_chromium
   if have_firefox; then optional geckodriver get_geckodriver; fi
 }
