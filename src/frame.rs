@@ -55,7 +55,7 @@ impl Kind {
         }
     }
 
-    /// The oldest format version that this build can read. Only runs can be read in older versions.
+    /// The oldest format version that this build can read.
     pub const fn oldest_version(self) -> u8 {
         match self {
             Kind::Run => 2,

@@ -76,7 +76,7 @@ declare namespace Tabraft {
     exportSnapshot(options?: Timed & { node?: number }): Promise<NamedBlob>;
     /** ° Makes a new cluster from such a file. Open it at `url`. This cluster stays as it is. */
     restore(file: Blob, options: { cluster: string; nodes?: number; archive?: boolean }): Promise<Restored>;
-    /** ° If a majority has lost its data, replaces all nodes by new ones with the newest state left, and reloads the tabs. */
+    /** ° If half of the voters or more have lost their data, replaces all nodes by new ones with the newest data that is left, and reloads the tabs. */
     continueWithRest(): Promise<{ from: number | null; keys: number; nodes: number[] }>;
     /** ° The state of the archive, or `null` if the cluster has none. */
     archive(): Promise<Archive | null>;
@@ -84,7 +84,7 @@ declare namespace Tabraft {
     breakArchive(): Promise<void>;
     /** ° Undoes that. */
     repairArchive(): Promise<void>;
-    /** ° If a majority has lost its data, starts new nodes from the archive. It pauses after the step `until`, and the next call goes on. */
+    /** ° If half of the voters or more have lost their data, starts new nodes from the archive. It pauses after the step `until`, and the next call goes on. */
     restoreFromArchive(options?: { until?: RestoreStep }): Promise<{ nodes: number[]; index: number; keys: number }>;
 
     /** The cluster and its nodes, after asking every running node. */
@@ -129,7 +129,7 @@ declare namespace Tabraft {
     openRun(file: Blob): Promise<void>;
     /** Shows the live cluster again. */
     closeRun(): Promise<void>;
-    /** An address that opens a cluster with the same settings and number of voters, without its data. */
+    /** A URL that opens a cluster with the same settings and number of voters, without its data. The URL of a simulation contains its data, and that of a room or etcd opens the same cluster. */
     shareLink(options?: { experiment?: string }): Promise<string>;
     /** Lists what tabraft keeps in this browser, and deletes nothing. */
     reset(options?: { confirm?: false }): Promise<Stored & { bytes: number | null; otherTabs: number }>;
