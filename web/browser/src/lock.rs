@@ -5,10 +5,11 @@
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
+use std::pin::pin;
 use std::rc::Rc;
 
 use futures_channel::oneshot;
-use futures_util::future::{FutureExt, Shared, pending};
+use futures_util::future::{Either, FutureExt, Shared, pending, select};
 use js_sys::{Function, Object, Promise, Reflect};
 use serde::Deserialize;
 use thiserror::Error;
@@ -187,6 +188,26 @@ pub async fn acquire(name: &str, mode: Mode) -> Result<Option<Held>, LockError> 
         }
     }
     pending().await
+}
+
+/// Waits for a lock, and calls `on_queued` once the browser has put the request into the lock's queue. From then on,
+/// a later request can only overtake it by stealing. The call is skipped if the lock is granted first.
+///
+/// # Errors
+/// As [`acquire`].
+pub async fn wait_in_queue(
+    name: &str,
+    on_queued: impl FnOnce(),
+) -> Result<Option<Held>, LockError> {
+    // `select` polls the request first, and the browser handles requests and queries in the order of their calls.
+    match select(pin!(acquire(name, Mode::Wait)), pin!(query())).await {
+        Either::Left((answer, _)) => answer,
+        Either::Right((queried, answer)) => {
+            queried?;
+            on_queued();
+            answer.await
+        }
+    }
 }
 
 async fn request(name: &str, mode: Mode) -> Result<Option<Held>, LockError> {

@@ -154,9 +154,12 @@ pub async fn take_lock(assignment: &Assignment) -> Result<Option<Held>, ApiError
     if free.is_some() || !assignment.wait {
         return Ok(free);
     }
-    send(&FromWorker::Waiting);
+    // On `Waiting`, the page asks the old host to stop. If this worker weren't in the queue by then, a spare worker of
+    // the old tab could take the free lock.
     let name = names::node_lock(&assignment.cluster, assignment.node);
-    lock::acquire(&name, Mode::Wait).await.map_err(no_lock)
+    lock::wait_in_queue(&name, || send(&FromWorker::Waiting))
+        .await
+        .map_err(no_lock)
 }
 
 /// Like [`take_lock`], but never waits.

@@ -47,6 +47,21 @@ async fn a_lock_has_one_holder_and_then_the_next_in_the_queue() {
 }
 
 #[wasm_bindgen_test]
+async fn a_request_is_in_the_queue_when_it_says_so() {
+    let name = fresh("queued");
+    let held = take(&name, Mode::Wait).await.expect("no lock");
+    let mut seen = Box::pin(states(&name));
+    let granted = lock::wait_in_queue(&name, || {
+        // This poll sends the query now, before the request can do anything else.
+        assert!(seen.as_mut().now_or_never().is_none());
+        held.release();
+    })
+    .await;
+    assert!(granted.expect("request failed").is_some());
+    assert_eq!(seen.await, [LockState::Held, LockState::Pending]);
+}
+
+#[wasm_bindgen_test]
 async fn who_stops_waiting_leaves_the_queue() {
     let name = fresh("withdrawn");
     let held = take(&name, Mode::Wait).await.expect("no lock");
