@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use thirtyfour::components::SelectElement;
@@ -97,10 +97,17 @@ impl Tab {
         found.with_context(|| format!("reading `{name}` on the page"))
     }
 
-    /// Clicks a button, even if it is disabled or hidden.
+    /// Waits until a button exists, then clicks it once, even if it is disabled or hidden.
     pub async fn force_click(&self, name: &str) -> Result<()> {
-        let click = "document.querySelector(args).click()";
-        self.run(click, json!(selector(name))).await.map(drop)
+        let click = "const button = document.querySelector(args); button?.click(); return !!button";
+        eventually(&format!("`{name}` to exist"), SOON, async || {
+            match self.eval::<bool>(click, json!(selector(name))).await {
+                Ok(false) => bail!("there is no such element"),
+                // Don't retry after an error: the click may have had an effect.
+                clicked => Ok(clicked.map(drop)),
+            }
+        })
+        .await?
     }
 
     /// Whether a button can be pressed now.

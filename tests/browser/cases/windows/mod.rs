@@ -240,10 +240,7 @@ pub async fn windows_fail_at_random(case: &Case) -> Result<()> {
         }
         load.goes_on(&case.server, 10).await?;
         match fault {
-            Some((_, repair)) => {
-                window.until(&format!("the('card-{repair}-{id}')")).await?;
-                window.force_click(&format!("card-{repair}-{id}")).await?;
-            }
+            Some((_, repair)) => window.force_click(&format!("card-{repair}-{id}")).await?,
             None => windows[position] = open_window(case, &windows[id % 3], "help").await?,
         }
         windows[position].shows_badge("healthy").await?;
