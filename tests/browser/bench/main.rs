@@ -347,6 +347,11 @@ impl Bench {
             broken.is_empty(),
             "the benchmark's counts don't match the cluster's: {broken:#?}"
         );
+        ensure!(
+            !self.failed,
+            "a part of the benchmark failed: {:#?}",
+            self.all.left_out
+        );
         self.all.faults.check()
     }
 }
