@@ -8,9 +8,11 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use model::archive::{Head, is_damaged, remains};
 use model::experiments::ledger::Ledger;
 use model::experiments::measure::row::Row;
+use model::outcome::is_give_up;
 use serde_json::Value;
 use tabraft::check::edn::read;
 use tabraft::check::linear::{Verdict, check};
+use tabraft::kv::Command;
 use tabraft::wal::{Record, Snapshot, Tables, replay};
 
 /// One released build's files.
@@ -152,6 +154,35 @@ fn released_archives_and_ledgers_open() {
         assert_eq!(
             keys[&ledger.key()],
             ledger.stored_count().unwrap().to_string()
+        );
+    }
+}
+
+/// The logs of this cluster have an entry that cancels a write to `city`. Its operation must never be carried out.
+#[test]
+fn a_released_cancellation_changes_no_data() {
+    let folder = crate::workspace().join("tests/released/e73ef3f");
+    let origin = json(&folder.join("cancelled.json"));
+    let released = Released {
+        expected: Value::Null,
+        folder,
+        origin,
+    };
+    let cluster = released.identity("tabraft:cancelled");
+    for id in 1..=3 {
+        let tables = released.tables(&format!("tabraft:cancelled:{id}"));
+        let recovered = replay(cluster, id, &tables).expect("damaged");
+        let has_cancellation = recovered.entries.iter().any(|entry| {
+            let command = Command::decode(&entry.data);
+            entry.index <= recovered.hard_state.commit
+                && matches!(command, Some(Command::Write { session, seq, .. }) if is_give_up(session, seq))
+        });
+        assert!(has_cancellation, "node {id}");
+        let store = recovered.committed().store;
+        assert_eq!(store.get("city").unwrap(), "Rome");
+        assert_eq!(
+            released.origin["digest"],
+            format!("{:016x}", store.digest())
         );
     }
 }

@@ -42,7 +42,7 @@ macro_rules! builds {
 
 builds!(
     "7ddb2b2", "f323a4e", "b642cb9", "da49d11", "a052a21", "5f1023e", "5eae2e7", "75f1750",
-    "7d3f1b4"
+    "7d3f1b4", "e73ef3f"
 );
 
 #[test]

@@ -162,7 +162,8 @@ mod tests {
     /// Loading repeats a run, and fails if a byte of it differs.
     #[test]
     fn later_released_runs_end_as_they_did() {
-        let files: [&[u8]; 7] = [
+        let files: [&[u8]; 8] = [
+            include_bytes!("../../../tests/released/e73ef3f/simulated.tbrf"),
             include_bytes!("../../../tests/released/7d3f1b4/simulated.tbrf"),
             include_bytes!("../../../tests/released/75f1750/simulated.tbrf"),
             include_bytes!("../../../tests/released/5eae2e7/simulated.tbrf"),
