@@ -12,10 +12,8 @@
 //!     16     -  payload
 //! ```
 //!
-//! A frame is either intact or an error: the payload is not read before the checksum has been
-//! verified. CRC-32 detects every single flipped bit and every burst of up to 32 bits.
-
-use std::ops::RangeInclusive;
+//! A frame is either intact or an error: neither the version nor the payload is read before the
+//! checksum has been verified. CRC-32 detects every single flipped bit and every burst of up to 32 bits.
 
 use thiserror::Error;
 
@@ -91,6 +89,7 @@ pub enum FrameError {
     Magic,
     #[error("the frame is of kind {found}, not {wanted}")]
     Kind { found: u8, wanted: u8 },
+    /// The frame is intact, but this build can't read it.
     #[error("the frame has format version {found}; this build reads version {wanted}")]
     Version { found: u8, wanted: u8 },
     #[error("the payload claims {found} bytes; {max} is the most")]
@@ -99,6 +98,13 @@ pub enum FrameError {
     Checksum,
     #[error("the checksum matches but the contents do not decode")]
     Contents,
+}
+
+impl FrameError {
+    /// Whether the frame is intact and comes from a newer build. Don't treat such data as damaged or lost.
+    pub fn is_newer(&self) -> bool {
+        matches!(self, Self::Version { found, wanted } if found > wanted)
+    }
 }
 
 /// Creates a frame. `write` gets a buffer and appends the payload to it.
@@ -131,16 +137,17 @@ fn seal_version<E>(
 /// Checks a frame and returns its payload.
 ///
 /// # Errors
-/// The first problem found. The checks are, in order: magic, kind, version, length, checksum.
+/// The first problem found. The checks are, in order: magic, kind, length, checksum, version.
 pub fn open(kind: Kind, bytes: &[u8]) -> Result<&[u8], FrameError> {
-    open_versions(kind, kind.oldest_version()..=kind.version(), bytes)
+    let payload = open_any_version(kind, bytes)?;
+    let (found, wanted) = (bytes[VERSION_OFFSET], kind.version());
+    if !(kind.oldest_version()..=wanted).contains(&found) {
+        return Err(FrameError::Version { found, wanted });
+    }
+    Ok(payload)
 }
 
-fn open_versions(
-    kind: Kind,
-    versions: RangeInclusive<u8>,
-    bytes: &[u8],
-) -> Result<&[u8], FrameError> {
+fn open_any_version(kind: Kind, bytes: &[u8]) -> Result<&[u8], FrameError> {
     if bytes.len() < HEADER {
         return Err(FrameError::Short {
             found: bytes.len(),
@@ -154,12 +161,6 @@ fn open_versions(
         return Err(FrameError::Kind {
             found: bytes[4],
             wanted: kind as u8,
-        });
-    }
-    if !versions.contains(&bytes[VERSION_OFFSET]) {
-        return Err(FrameError::Version {
-            found: bytes[VERSION_OFFSET],
-            wanted: *versions.end(),
         });
     }
     let length = le_u32(bytes, 8) as usize;
@@ -207,13 +208,13 @@ pub fn decode<T: serde::de::DeserializeOwned>(kind: Kind, bytes: &[u8]) -> Resul
     decode_payload(open(kind, bytes)?)
 }
 
-/// Reads what [`encode_version`] wrote. It checks the version after the checksum, so [`FrameError::Version`] never means damage.
+/// Reads what [`encode_version`] wrote.
 pub fn decode_version<T: serde::de::DeserializeOwned>(
     kind: Kind,
     wanted: u8,
     bytes: &[u8],
 ) -> Result<T, FrameError> {
-    let payload = open_versions(kind, 0..=u8::MAX, bytes)?;
+    let payload = open_any_version(kind, bytes)?;
     match bytes[VERSION_OFFSET] {
         found if found == wanted => decode_payload(payload),
         found => Err(FrameError::Version { found, wanted }),

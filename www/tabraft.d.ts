@@ -170,9 +170,9 @@ declare namespace Tabraft {
     epoch: number; records: RecordRow[]; older: number; newer: number; snapshots: SnapshotRow[];
     damage: { seq: number | null; text: string } | null;
   };
-  /** A row has either `content` or `damage`. */
-  type RecordRow = { seq: number; bytes: number; content: RecordContent | null; damage: string | null };
-  type SnapshotRow = { index: number; bytes: number; content: SnapshotContent | null; damage: string | null };
+  /** A row has either `content` or `damage`. With `isNewer`, it is intact, but a newer build has written it. */
+  type RecordRow = { seq: number; bytes: number; content: RecordContent | null; damage: string | null; isNewer: boolean };
+  type SnapshotRow = { index: number; bytes: number; content: SnapshotContent | null; damage: string | null; isNewer: boolean };
   /** `firstIndex` and `lastIndex` are 0 without entries. Writes have a `key`, and puts a `value`, both cut after 24 characters. */
   type RecordContent = {
     fromSeq: number; hardState: { term: number; vote: number; commit: number }; hasLed: boolean; snapshot: number | null;

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use fastrand::Rng;
 
 use super::fault::{Fault, Faults};
-use crate::frame::VERSION_OFFSET;
+use crate::frame::{self, Kind};
 use crate::wire::{Address, Envelope, NodeId};
 
 /// How unreliable the network and the disks are.
@@ -78,7 +78,10 @@ impl State {
                 let bit = which % (8 * bytes.len() as u64);
                 bytes[(bit / 8) as usize] ^= 1 << (bit % 8);
             }
-            State::OtherVersion => bytes[VERSION_OFFSET] += 1,
+            State::OtherVersion => {
+                bytes =
+                    frame::encode_version(Kind::Envelope, Kind::Envelope.version() + 1, envelope);
+            }
             State::OtherCluster => {
                 bytes = Envelope {
                     cluster: envelope.cluster ^ 1,

@@ -7,7 +7,7 @@ use thiserror::Error;
 use super::log::Log;
 use super::record::{HardState, Record, WriteBatch};
 use super::snapshot::Snapshot;
-use crate::frame::FrameError;
+use crate::frame::{self, FrameError, Kind, VERSION_OFFSET};
 use crate::kv::Store;
 use crate::wire::{ClusterId, EntryKind, LogEntry, Membership, NodeId};
 
@@ -21,6 +21,26 @@ pub struct Tables {
 impl Tables {
     pub fn is_empty(&self) -> bool {
         self.records.is_empty() && self.snapshots.is_empty()
+    }
+
+    /// Checks that no row comes from a newer build. It is fast, because it looks only at the headers of all other rows.
+    ///
+    /// # Errors
+    /// The first row that is intact and has a newer format version.
+    pub fn check_versions(&self) -> Result<(), Damage> {
+        let find_newer = |kind: Kind, rows: &[(u64, Vec<u8>)]| {
+            rows.iter()
+                .filter(|(_, bytes)| bytes.get(VERSION_OFFSET) > Some(&kind.version()))
+                .filter_map(|(key, bytes)| Some((*key, frame::open(kind, bytes).err()?)))
+                .find(|(_, cause)| cause.is_newer())
+        };
+        if let Some((seq, cause)) = find_newer(Kind::Record, &self.records) {
+            return Err(Damage::Record { seq, cause });
+        }
+        match find_newer(Kind::Snapshot, &self.snapshots) {
+            Some((index, cause)) => Err(Damage::Snapshot { index, cause }),
+            None => Ok(()),
+        }
     }
 
     /// Applies a batch as a transaction would. This makes the tables a disk in memory.
@@ -118,9 +138,11 @@ impl Extent {
 }
 
 /// Why a node can't start from its disk. The disk remains unchanged.
+///
+/// Check [`Damage::is_newer`] before you replace the node: then nothing is damaged.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Damage {
-    #[error("WAL record {seq} is damaged: {cause}")]
+    #[error("WAL record {seq} {}: {cause}", verdict(.cause))]
     Record { seq: u64, cause: FrameError },
     #[error("WAL record {seq} is missing")]
     MissingRecord { seq: u64 },
@@ -133,7 +155,9 @@ pub enum Damage {
     #[error("WAL record {seq} does not continue the log: {what}")]
     Inconsistent { seq: u64, what: &'static str },
     #[error(
-        "the snapshot at index {index} is damaged ({cause}) and the log does not reach back far enough to do without it"
+        "the snapshot at index {index} {} ({cause}){}",
+        verdict(.cause),
+        if .cause.is_newer() { "" } else { " and the log does not reach back far enough to do without it" }
     )]
     Snapshot { index: u64, cause: FrameError },
     #[error(
@@ -144,11 +168,26 @@ pub enum Damage {
     NoSnapshot,
 }
 
+impl Damage {
+    /// Whether the row is intact and comes from a newer build, which can still start the node.
+    pub fn is_newer(&self) -> bool {
+        matches!(self, Self::Record { cause, .. } | Self::Snapshot { cause, .. } if cause.is_newer())
+    }
+}
+
+fn verdict(cause: &FrameError) -> &'static str {
+    if cause.is_newer() {
+        "comes from a newer build"
+    } else {
+        "is damaged"
+    }
+}
+
 /// Recovers a node's state from its disk.
 ///
 /// # Errors
-/// The first damage found. A damaged newest snapshot is not an error if an older one and the log
-/// can replace it.
+/// A row from a newer build, if there is one, or else the first damage found. A damaged newest
+/// snapshot is not an error if an older one and the log can replace it.
 pub fn replay(cluster: ClusterId, node: NodeId, tables: &Tables) -> Result<Recovered, Damage> {
     Replay::new(cluster, node).finish(tables)
 }
@@ -225,6 +264,7 @@ impl Replay {
     /// # Errors
     /// The same as for [`replay`].
     pub fn finish(mut self, tables: &Tables) -> Result<Recovered, Damage> {
+        tables.check_versions()?;
         self.add(&tables.records)?;
         let mut log = self.log;
         let Some(last_seq) = log.last_seq else {

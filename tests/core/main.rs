@@ -9,6 +9,7 @@ mod crash_points;
 mod discovery;
 mod docs;
 mod edn;
+mod frame_versions;
 mod fuzz_corpus;
 mod hostile_bytes;
 mod imports;

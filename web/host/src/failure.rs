@@ -1,6 +1,5 @@
 //! Why a node can't run, or has stopped.
 
-use tabraft::wal::Damage;
 use wasm_bindgen::JsValue;
 
 use browser::lock::LockError;
@@ -13,13 +12,6 @@ pub fn forgotten(node: u64) -> ApiError {
             "Node {node}'s disk is empty. It has forgotten its vote, so it must not return under \
              the same id."
         ),
-    )
-}
-
-pub fn damaged(node: u64, damage: &Damage) -> ApiError {
-    ApiError::new(
-        Code::Damaged,
-        format!("Node {node}'s disk is damaged: {damage}."),
     )
 }
 

@@ -7,7 +7,7 @@ use tabraft::node::{Config, Node};
 use tabraft::wal::{self, Recovered, Replay};
 
 use super::archive::Archive;
-use super::failure::{damaged, forgotten, no_channel, no_lock};
+use super::failure::{forgotten, no_channel, no_lock};
 use super::inbox::Inbox;
 use super::net::Net;
 use super::publisher::Publisher;
@@ -129,7 +129,8 @@ async fn find(
         Err(_) => {
             let all = disk.tables().await;
             tables = all?;
-            wal::replay(identity, node, &tables).map_err(|damage| damaged(node, &damage))?
+            wal::replay(identity, node, &tables)
+                .map_err(|damage| ApiError::unreadable_disk(node, &damage))?
         }
     };
     let bytes = |rows: &[(u64, Vec<u8>)]| rows.iter().map(|(_, it)| it.len()).sum::<usize>();

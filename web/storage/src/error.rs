@@ -17,8 +17,7 @@ pub enum DiskError {
     )]
     Unavailable(String),
     #[error(
-        "A newer version of tabraft has changed this database. The data is intact. Close all \
-         tabs of this site, then open it again."
+        "{}", ApiError::newer_data("this database").message
     )]
     Newer,
     #[error(

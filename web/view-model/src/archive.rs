@@ -56,19 +56,29 @@ pub fn snapshot_line(content: &SnapshotContent, letters: usize) -> String {
     )
 }
 
-/// The last entries of the WAL that fit into so many letters, oldest first, and whether it has more. `None` stands for a damaged record.
-pub fn last_entries(page: &DiskPage, letters: usize) -> (Vec<Option<&Entry>>, bool) {
+/// What to call a record or a snapshot that can't be read.
+pub fn unreadable(is_newer: bool) -> &'static str {
+    if is_newer {
+        "too new to read"
+    } else {
+        "damaged"
+    }
+}
+
+/// The last entries of the WAL that fit into so many letters, oldest first, and whether it has more. An error stands for a
+/// record that can't be read.
+pub fn last_entries(page: &DiskPage, letters: usize) -> (Vec<Result<&Entry, &'static str>>, bool) {
     let mut cells = Vec::new();
     for row in &page.records {
         match &row.content {
-            Some(content) => cells.extend(content.entries.iter().map(Some)),
-            None => cells.push(None),
+            Some(content) => cells.extend(content.entries.iter().map(Ok)),
+            None => cells.push(Err(unreadable(row.is_newer))),
         }
     }
     let mut used = 0;
     let fitting = cells.iter().rev().take_while(|cell| {
         used +=
-            CELL_LETTERS + cell.map_or("damaged".len(), |entry| entry_text(entry).chars().count());
+            CELL_LETTERS + cell.map_or_else(str::len, |entry| entry_text(entry).chars().count());
         used <= letters
     });
     let hidden = cells.len().saturating_sub(fitting.count().max(1));

@@ -6,6 +6,7 @@ pub mod backups;
 pub mod databases;
 pub mod disk_faults;
 pub mod lost_data;
+pub mod newer_data;
 pub mod power_cuts;
 pub mod released;
 pub mod reset;
@@ -26,6 +27,19 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, lost_data::lost_databases),
     entry!(CHROMIUM of BOTH, lost_data::lost_record),
     entry!(CHROMIUM of BOTH, lost_data::lost_majority).quick(),
+    entry!(CHROMIUM of ALL, newer_data::newer_disks_are_left_alone).quick(),
+    entry!(CHROMIUM, newer_data::flipped_versions_on_disks_are_damage),
+    entry!(CHROMIUM, newer_data::newer_disks_get_no_new_identity),
+    entry!(CHROMIUM, newer_data::a_newer_archive_is_left_alone),
+    entry!(
+        CHROMIUM,
+        newer_data::repairs_of_the_archive_spare_newer_data
+    ),
+    entry!(
+        CHROMIUM,
+        newer_data::newer_files_and_links_are_not_called_damaged
+    )
+    .quick(),
     entry!(CHROMIUM, disk_faults::disk_faults),
     entry!(CHROMIUM, disk_faults::steps_of_a_write),
     entry!(CHROMIUM, released::released_calls).quick(),

@@ -107,9 +107,9 @@ pub fn bad_file(kind: Kind, error: &FrameError, size: f64) -> ApiError {
             kind_in_words(kind as u8),
             where_to_open(*found)
         ),
-        FrameError::Version { found, wanted } if found > wanted => format!(
+        FrameError::Version { found, wanted } if error.is_newer() => format!(
             "The file was made by a newer version of tabraft (format {found}, not {wanted}). \
-             Reload the page to update it."
+             To update, close all tabs of this site and open it again."
         ),
         FrameError::Version { found, wanted } => {
             format!("The file has format {found}, and this build reads format {wanted} only.")
@@ -188,7 +188,6 @@ mod tests {
                 "is a recording, not a snapshot that was saved",
             ),
             (with(4, 9), 900.0, "unknown kind"),
-            (with(5, 200), 900.0, "newer version"),
             (with(11, 0xff), 900.0, "too large"),
             (backup[..16].to_vec(), 17.0, "cut short: it has 17 of"),
         ];

@@ -82,7 +82,10 @@ impl Time {
 
     async fn open_linked_run(&self, run: &str) {
         let loaded = match run_in(run).await {
-            Some(bytes) => self.load_run(bytes.into()),
+            Some(bytes) if frame::open(Kind::Simulation, &bytes).is_ok() => {
+                self.load_run(bytes.into())
+            }
+            Some(_) => Err(ApiError::newer_data("the simulation in this link")),
             None => Err(damaged_link()),
         };
         match loaded {
@@ -114,17 +117,23 @@ impl Time {
             return Ok(false);
         }
         let bytes = saved_file::read(file, Kind::Simulation, async |_| {}).await?;
+        frame::open(Kind::Simulation, &bytes)
+            .map_err(|error| saved_file::bad_file(Kind::Simulation, &error, file.size()))?;
         self.load_run(bytes.into())?;
         Ok(true)
     }
 }
 
-/// Decodes the run in a link. Some programs leave out a dash or an underscore at the end.
+/// Decodes the run in a link, which may come from a newer build. Some programs leave out a dash or an underscore at the end.
 async fn run_in(text: &str) -> Option<Vec<u8>> {
     if text.len() > LINK_READ_MAX {
         return None;
     }
-    let is_run = |bytes: &Vec<u8>| frame::open(Kind::Simulation, bytes).is_ok();
+    let is_run = |bytes: &Vec<u8>| {
+        frame::open(Kind::Simulation, bytes)
+            .err()
+            .is_none_or(|error| error.is_newer())
+    };
     for end in ["", "-", "_"] {
         let Ok(bytes) = BASE64.decode(format!("{text}{end}")) else {
             continue;

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use tabraft::kv::Refusal;
+use tabraft::wal::Damage;
 
 use crate::Code;
 use crate::worker::inside::RecordRow;
@@ -44,6 +45,28 @@ impl ApiError {
 
     pub fn bad_argument(message: impl Into<String>) -> Self {
         Self::new(Code::BadArgument, message)
+    }
+
+    /// The error for data that a newer build has written. `what` names the data, such as "node 2's disk".
+    pub fn newer_data(what: &str) -> Self {
+        Self::new(
+            Code::UnreadableCluster,
+            format!(
+                "A newer version of tabraft has written {what}. The data is intact, but this version can't read it. \
+                 To update, close all tabs of this site and open it again."
+            ),
+        )
+    }
+
+    /// The error for a disk that can't be replayed.
+    pub fn unreadable_disk(node: u64, damage: &Damage) -> Self {
+        if damage.is_newer() {
+            return Self::newer_data(&format!("node {node}'s disk"));
+        }
+        Self::new(
+            Code::Damaged,
+            format!("Node {node}'s disk is damaged: {damage}."),
+        )
     }
 
     pub fn no_such_node(id: u64) -> Self {

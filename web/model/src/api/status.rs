@@ -175,6 +175,11 @@ impl NodeStatus {
         self.state == State::Failed && self.problem_code.is_some_and(Code::is_lost_disk)
     }
 
+    /// Whether it can't start because a newer build has written its disk.
+    pub fn has_newer_disk(&self) -> bool {
+        self.state == State::Failed && self.problem_code == Some(Code::UnreadableCluster)
+    }
+
     /// Whether it was a member and no longer is. A node that has yet to join has no log.
     pub fn was_removed(&self) -> bool {
         !self.member && (self.last_index > 0 || self.removed)

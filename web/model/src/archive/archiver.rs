@@ -227,7 +227,14 @@ impl Archiver {
         let wants_head = usable.is_none()
             || !self.held.is_empty() && self.unmatched.is_none()
             || now_ms - requested_ms >= VERIFY_MS;
-        let request = if requested_term != node.term() {
+        let is_newer = self
+            .error
+            .as_ref()
+            .is_some_and(|error| error.code == Code::UnreadableCluster);
+        let request = if is_newer {
+            // Reading only the head would clear the error, and the next snapshot would then replace a newer build's rows.
+            Request::Verify
+        } else if requested_term != node.term() {
             Request::ReadHead
         } else if node.is_leader() && usable.is_some_and(is_due) {
             self.verified_ms = now_ms;

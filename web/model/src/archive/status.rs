@@ -18,6 +18,8 @@ pub enum ArchiveState {
     Damaged,
     /// It was told to fail every transaction. Its data is kept.
     Broken,
+    /// A newer build has written it. It is intact, and this build must leave it alone.
+    Newer,
 }
 
 impl ArchiveState {
@@ -28,6 +30,7 @@ impl ArchiveState {
             Self::Incomplete => "incomplete",
             Self::Damaged => "damaged",
             Self::Broken => "broken",
+            Self::Newer => "in a newer format",
         }
     }
 

@@ -105,6 +105,8 @@ impl ArchiveDisk {
                 read => read?,
             };
         let mut found = unless_broken(found)?;
+        // A leader would overwrite rows that count as damaged.
+        tables.check_versions().map_err(|_| DiskError::Newer)?;
         let damaged = found
             .head
             .clone()

@@ -8,6 +8,7 @@ use super::create::{first_batch, lock_name, random};
 use super::record::{ClusterRecord, Registry};
 use super::{ID_MAX, RegistryError, database_name, is_foreign};
 use crate::disk::archive::ArchiveDisk;
+use crate::error::DiskError;
 use crate::{disk, idb};
 use browser::lock::{self, Mode};
 use model::archive::ARCHIVE;
@@ -29,7 +30,7 @@ pub(super) async fn stored_nodes(cluster: &str) -> Vec<NodeId> {
 /// `None` if there are none. Nodes that aren't members any more count as removed.
 ///
 /// # Errors
-/// `Foreign` if the nodes belong to different clusters; storage errors.
+/// `Foreign` if the nodes belong to different clusters; `Newer` if a newer build has written one of them; storage errors.
 pub(super) async fn record_from_nodes(
     cluster: &str,
 ) -> Result<Option<ClusterRecord>, RegistryError> {
@@ -51,6 +52,8 @@ pub(super) async fn record_from_nodes(
             .map(|_| &ARCHIVE),
     ) {
         let tables = disk::read_tables(cluster, node).await?;
+        // This build can't read the identity in such rows, and a new one would make them foreign.
+        tables.check_versions().map_err(|_| DiskError::Newer)?;
         let first = tables.records.first();
         let Some(record) = first.and_then(|(_, it)| Record::decode(it).ok()) else {
             continue;

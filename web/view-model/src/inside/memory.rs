@@ -196,6 +196,9 @@ pub(super) fn arrows(reading: &Reading, axis: Axis, step: Option<Step>) -> Row {
 pub fn why_empty(node: &NodeStatus, ending: Ending) -> &'static str {
     match (node.problem_code, ending) {
         (Some(Code::Damaged), _) => "The node refuses to start from a damaged disk.",
+        (Some(Code::UnreadableCluster), _) => {
+            "The node can't start, because a newer version of tabraft has written its disk."
+        }
         (Some(Code::Forgotten), _) => {
             "The node refuses to start from a disk that has lost its vote."
         }

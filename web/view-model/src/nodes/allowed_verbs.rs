@@ -34,6 +34,7 @@ pub struct AllowedVerbs {
     /// Whether its stored data is unusable, so that it can't start.
     pub(super) is_lost: bool,
     is_wiped: bool,
+    has_newer_disk: bool,
     /// Whether a leader and a majority run. A change of members needs them.
     can_commit: bool,
 }
@@ -58,6 +59,7 @@ impl AllowedVerbs {
             has_disk_fault: node.disk_fault.kind().is_some(),
             is_lost: node.has_lost_its_disk(),
             is_wiped: node.problem_code == Some(Code::Forgotten),
+            has_newer_disk: node.has_newer_disk(),
             can_commit: status.leader != 0 && status.has_working_majority(),
         }
     }
@@ -68,6 +70,8 @@ impl AllowedVerbs {
         let is_hosted = runs || self.state == State::Paused;
         let can_change = self.can_commit && access.can_change_members;
         match verb {
+            // Its data is intact, and a newer build can still start it.
+            _ if self.has_newer_disk => verb == Verb::Start && self.member,
             // A node that was removed behind a cut link still runs.
             Verb::Crash => is_hosted,
             Verb::Pause => runs,

@@ -30,7 +30,8 @@ pub fn failure(code: Code) -> &'static str {
         Code::StorageError | Code::NoStorage => "disk error",
         Code::LostEpoch | Code::LockLost => "taken over",
         Code::ForeignData => "wrong disk",
-        Code::UnreadableCluster | Code::Protocol => "wrong version",
+        Code::UnreadableCluster => "data is too new",
+        Code::Protocol => "wrong version",
         Code::Unreachable => "device is offline",
         _ => "worker error",
     }

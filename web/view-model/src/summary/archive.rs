@@ -50,10 +50,13 @@ impl Facts<'_> {
             .then(|| waiting(Some(leader.problem.clone())))
     }
 
-    /// Says that the leader fills a lost archive again.
+    /// Says that the leader fills a lost archive again, or why it doesn't.
     pub fn refill(&self) -> Option<Claim> {
-        let state = self.archive?.state;
-        (state != ArchiveState::Complete).then_some(Claim::Page(Observation::ArchiveRefills(state)))
+        match self.archive?.state {
+            ArchiveState::Complete => None,
+            ArchiveState::Newer => Some(Claim::Page(Observation::Archive(ArchiveState::Newer))),
+            state => Some(Claim::Page(Observation::ArchiveRefills(state))),
+        }
     }
 
     /// The nodes can't go on. `newest` is the one with the newest data, if one has any.
@@ -71,6 +74,7 @@ impl Facts<'_> {
                 Help::Restore
             }
             ArchiveState::Broken => Help::RepairArchive,
+            ArchiveState::Newer => return Summary::new(Badge::NoQuorum, claims),
             _ => {
                 let newest = newest.or(archive.has_remains.then_some(ARCHIVE));
                 claims.push(Claim::MajorityLost { newest });

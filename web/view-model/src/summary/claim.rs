@@ -7,7 +7,7 @@ use crate::text::node_names::{are, name, nodes, with_verb};
 use model::archive::{ARCHIVE, ArchiveState};
 use model::recording::command::shortened;
 use model::settings::SlowLinks;
-use model::{Code, DiskFaultKind};
+use model::{ApiError, Code, DiskFaultKind};
 
 /// Maximum length of a node's problem in the status line, in characters. The node's menu shows all of it.
 const PROBLEM_SHOWN: usize = 200;
@@ -240,6 +240,7 @@ impl Observation {
             Self::Archive(ArchiveState::Complete) => {
                 "The archive has every acknowledged write.".to_owned()
             }
+            Self::Archive(ArchiveState::Newer) => ApiError::newer_data("the archive").message,
             Self::Archive(state) => format!("The archive is {}.", state.word()),
             Self::ArchiveIsAhead => "The nodes' disks have lost committed entries.".to_owned(),
             Self::ArchiveRefills(state) => format!(

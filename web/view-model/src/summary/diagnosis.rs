@@ -279,6 +279,7 @@ impl Facts<'_> {
                 node.state == state
                     && !is_away
                     && !node.has_lost_its_disk()
+                    && !node.has_newer_disk()
                     && self
                         .absent
                         .iter()

@@ -1,12 +1,19 @@
 //! Adds the cause of a node's failure and its repair to the status line.
 
 use super::{Absence, Claim, Help, Observation, Summary};
-use model::{Code, Status};
+use model::{Code, NodeStatus, Status};
 
 impl Summary {
     /// Puts a failed node's own explanation behind the sentence that says that it has failed. The status line has room for
     /// only one, and the menu of each node has the others.
     pub(super) fn add_failure(&mut self, status: &Status) {
+        // New nodes must not take the place of one whose data is only too new for this build.
+        if status.nodes.iter().any(NodeStatus::has_newer_disk) {
+            self.claims
+                .retain(|claim| !matches!(claim, Claim::MajorityLost { .. }));
+            self.help
+                .take_if(|help| matches!(help, Help::Continue(_) | Help::Restore));
+        }
         let mut explained = None;
         for (place, claim) in self.claims.iter().enumerate() {
             let Claim::Absent {

@@ -87,7 +87,7 @@ impl Archive {
         Some(status)
     }
 
-    /// Reads and checks all rows.
+    /// Reads and checks all rows. Fails with `UNREADABLE_CLUSTER` if a newer build has written them.
     pub async fn verified_status(&self) -> Result<Option<ArchiveStatus>, ApiError> {
         self.read_status(true).await
     }
@@ -106,7 +106,8 @@ impl Archive {
         if self.peers.state().record.archive.is_none() {
             return Ok(None);
         }
-        let must_verify = self.is_suspect.take() || must_verify;
+        // The head alone doesn't show that rows are newer.
+        let must_verify = self.is_suspect.take() || must_verify || self.is_newer();
         let read = Action::ArchiveStatus { must_verify };
         let status = match self.nodes.read_in_tab_of(self.writer(), read).await {
             Some(CommandResult::Archive {
@@ -128,7 +129,17 @@ impl Archive {
         };
         self.status.replace(Some(status));
         self.peers.page.updates.publish(Update::Archive);
+        if self.is_newer() {
+            return Err(ApiError::newer_data("the archive"));
+        }
         Ok(self.status())
+    }
+
+    fn is_newer(&self) -> bool {
+        let status = self.status.borrow();
+        status
+            .as_ref()
+            .is_some_and(|status| status.state == ArchiveState::Newer)
     }
 
     pub(super) async fn reply_with_status(&self, must_verify: bool) -> Reply {
@@ -142,6 +153,16 @@ impl Archive {
     }
 
     async fn read_here(&self, must_verify: bool) -> Result<ArchiveStatus, ApiError> {
+        match self.read_database(must_verify).await {
+            Err(error) if error.code == Code::UnreadableCluster => Ok(ArchiveStatus {
+                state: ArchiveState::Newer,
+                ..ArchiveStatus::default()
+            }),
+            status => status,
+        }
+    }
+
+    async fn read_database(&self, must_verify: bool) -> Result<ArchiveStatus, ApiError> {
         let identity = self.peers.connected().await?.identity;
         let mut found = self.disk.look().await?;
         // While there is a leader, it verifies the archive itself.

@@ -9,7 +9,7 @@ use model::protocol::messages::TabMessage;
 use model::protocol::names;
 use model::recording::event::Occurrence;
 use model::recording::point::Ending;
-use model::{ApiError, Code, Update};
+use model::{ApiError, Code, NodeStatus, Update};
 use storage::{quota, registry};
 use wasm_bindgen_futures::spawn_local;
 
@@ -22,7 +22,7 @@ impl Control {
     /// Replaces all nodes by new ones with the archive's state. It pauses after the step `until`, and the next call goes on.
     ///
     /// # Errors
-    /// `NOT_LOST`, `ARCHIVE_LOST`, `ARCHIVE_FAILED`, `CONFLICT`; storage errors.
+    /// `NOT_LOST`, `ARCHIVE_LOST`, `ARCHIVE_FAILED`, `CONFLICT`, `UNREADABLE_CLUSTER`; storage errors.
     pub async fn restore_from_archive(
         &'static self,
         until: RestoreStep,
@@ -101,14 +101,20 @@ impl Control {
                 "The archive doesn't answer. If a tab is frozen, show it or close it.",
             )
         };
-        within(archive.read_status(false), OTHER_TAB_MS)
-            .await
-            .ok_or_else(blocked)??;
+        let read_status = async || {
+            within(archive.read_status(false), OTHER_TAB_MS)
+                .await
+                .ok_or_else(blocked)?
+        };
+        read_status().await?;
         if !archive.is_needed() {
             peers.refresh().await?;
             self.newest_state().await?;
             self.check_majority_lost()?;
+            // Now that the archive is needed, this also checks its rows.
+            read_status().await?;
         }
+        self.check_no_newer_disk().await?;
         // Nobody is shut out for an archive that is known to be damaged.
         if archive
             .status()
@@ -136,6 +142,24 @@ impl Control {
             registry::delete_replaced(&peers.page.name).await?;
         }
         Ok(restore)
+    }
+
+    /// A restore deletes the old nodes' disks. One that a newer build has written isn't lost, so it must stay.
+    async fn check_no_newer_disk(&self) -> Result<(), ApiError> {
+        let may_be_newer =
+            |node: &NodeStatus| node.member && !node.is_hosted() && !node.has_lost_its_disk();
+        for id in self.status().ids(may_be_newer) {
+            if let Err(error) = self.snapshots.state_on_disk(id).await
+                && error.code == Code::UnreadableCluster
+            {
+                self.peers
+                    .state
+                    .borrow_mut()
+                    .on_ended(id, Some(error.clone()));
+                return Err(error);
+            }
+        }
+        Ok(())
     }
 
     async fn start_new_nodes(&'static self, status: &RestoreStatus) -> Result<(), ApiError> {

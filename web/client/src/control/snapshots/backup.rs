@@ -25,7 +25,11 @@ impl Snapshots {
             let index = self.take_by(id, deadline).await?;
             let bytes = disk::read_snapshot(&self.peers.page.name, id, index).await?;
             if let Some(bytes) = bytes {
-                return Snapshot::decode(&bytes).map_err(|error| damaged(id, &error));
+                return Snapshot::decode(&bytes).map_err(|cause| {
+                    let sentence =
+                        format!("Node {id}'s snapshot at index {index} can't be read: {cause}.");
+                    ApiError::new(Code::Damaged, sentence)
+                });
             }
         }
         Err(nothing(id))
@@ -96,8 +100,8 @@ impl Snapshots {
         if tables.is_empty() {
             return Err(nothing(id));
         }
-        let mut recovered =
-            wal::replay(identity, id, &tables).map_err(|damage| damaged(id, &damage))?;
+        let mut recovered = wal::replay(identity, id, &tables)
+            .map_err(|damage| ApiError::unreadable_disk(id, &damage))?;
         recovered.hard_state.commit = last_index(&recovered);
         let state = recovered.committed();
         if state.is_nothing() {
@@ -111,12 +115,5 @@ fn nothing(id: u64) -> ApiError {
     ApiError::new(
         Code::NothingStored,
         format!("Node {id} has no state on its disk."),
-    )
-}
-
-fn damaged(id: u64, damage: &impl std::fmt::Display) -> ApiError {
-    ApiError::new(
-        Code::Damaged,
-        format!("Node {id}'s disk is damaged: {damage}."),
     )
 }

@@ -77,7 +77,7 @@ pub fn stopped_copy_link(
 /// Otherwise, one copy could know of a commit or a vote that the others lack.
 ///
 /// # Errors
-/// `NO_SUCH_CLUSTER`; `TOO_LARGE`; `TIMEOUT` if the disks change all the time; those of the
+/// `NO_SUCH_CLUSTER`; `TOO_LARGE`; `UNREADABLE_CLUSTER`; `TIMEOUT` if the disks change all the time; those of the
 /// storage.
 pub async fn disks_of(cluster: &str) -> Result<Vec<CopiedDisk>, ApiError> {
     let mut before = read(cluster).await?;
@@ -102,6 +102,9 @@ async fn read(cluster: &str) -> Result<Vec<CopiedDisk>, ApiError> {
     let mut bytes = 0;
     for node in record::read(cluster).await?.members {
         let tables = read_tables(cluster, node).await?;
+        tables
+            .check_versions()
+            .map_err(|newer| ApiError::unreadable_disk(node, &newer))?;
         let rows = tables.records.iter().chain(&tables.snapshots);
         bytes += rows.map(|(_, row)| row.len()).sum::<usize>();
         if bytes > BYTES_MAX {

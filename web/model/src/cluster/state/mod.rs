@@ -228,11 +228,10 @@ impl ClusterState {
         self.record.stopped.retain(|other| *other != id);
         if is_stopped {
             ClusterRecord::put_on(&mut self.record.stopped, id);
-            // It no longer waits for a restart. If its disk is lost, it stays failed.
-            if self
-                .failure(id)
-                .is_some_and(|failure| !failure.code.is_lost_disk())
-            {
+            // It no longer waits for a restart. If its disk is lost or too new, it stays failed.
+            if self.failure(id).is_some_and(|failure| {
+                !failure.code.is_lost_disk() && failure.code != Code::UnreadableCluster
+            }) {
                 self.failed.remove(&id);
             }
         }

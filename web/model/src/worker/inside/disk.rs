@@ -1,4 +1,4 @@
-//! Decodes rows of a node's disk for display. A row that can't be decoded is listed as damaged.
+//! Decodes rows of a node's disk for display. A row that can't be decoded is listed with the reason.
 
 use std::ops::Range;
 
@@ -75,11 +75,14 @@ pub struct Damage {
 
 /// A row of the table `wal`. It has either content or damage.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct RecordRow {
     pub seq: u64,
     pub bytes: u64,
     pub content: Option<RecordContent>,
     pub damage: Option<String>,
+    /// Whether the row is intact, and `damage` only says that a newer build has written it.
+    pub is_newer: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -100,11 +103,14 @@ pub struct RecordContent {
 
 /// A row of the table `snapshots`. It has either content or damage, unless only its index was read.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct SnapshotRow {
     pub index: u64,
     pub bytes: u64,
     pub content: Option<SnapshotContent>,
     pub damage: Option<String>,
+    /// Whether the row is intact, and `damage` only says that a newer build has written it.
+    pub is_newer: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -209,7 +215,9 @@ impl From<wal::Damage> for Damage {
 
 impl RecordRow {
     pub fn decode(seq: u64, bytes: &[u8], to_index: Option<u64>) -> Self {
-        let (content, damage) = match Record::decode(bytes) {
+        let record = Record::decode(bytes);
+        let is_newer = record.as_ref().is_err_and(FrameError::is_newer);
+        let (content, damage) = match record {
             Ok(record) if record.seq != seq => (
                 None,
                 Some(format!("it has the contents of record {}", record.seq)),
@@ -225,6 +233,7 @@ impl RecordRow {
             bytes: bytes.len() as u64,
             content,
             damage,
+            is_newer,
         }
     }
 }
@@ -265,6 +274,7 @@ impl SnapshotRow {
             Err(error) => Self {
                 bytes: bytes.len() as u64,
                 damage: Some(error.to_string()),
+                is_newer: error.is_newer(),
                 ..Self::unread(index)
             },
         }
@@ -292,6 +302,7 @@ impl SnapshotRow {
             bytes: bytes.len() as u64,
             content,
             damage,
+            is_newer: false,
         }
     }
 }

@@ -6,6 +6,7 @@ use leptos::task::spawn_local;
 use model::archive::{ARCHIVE, ArchiveState};
 use model::worker::inside::{DiskPage, DiskQuery, PAIRS_MAX, RecordRow, SnapshotRow};
 use model::{ApiError, Place, Stored};
+use view_model::archive::unreadable;
 use view_model::logs::command::entry_text;
 use view_model::text::figures::{bytes, count, grouped};
 
@@ -190,7 +191,7 @@ fn snapshot(row: &SnapshotRow) -> AnyView {
     let about = row
         .content
         .as_ref()
-        .map_or("damaged".to_owned(), |content| {
+        .map_or(unreadable(row.is_newer).to_owned(), |content| {
             format!(
                 "{}, {}",
                 count(content.data.keys, "key", "keys"),
@@ -219,7 +220,7 @@ fn snapshot(row: &SnapshotRow) -> AnyView {
 
 fn record(row: &RecordRow) -> Vec<AnyView> {
     let Some(content) = &row.content else {
-        return vec![view! { <li class="bad">"This record is damaged."</li> }.into_any()];
+        return vec![view! { <li class="bad">{format!("This record is {}.", unreadable(row.is_newer))}</li> }.into_any()];
     };
     let line = |place: String, text: &str| {
         view! {

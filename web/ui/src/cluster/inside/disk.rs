@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use super::position::Position;
 use super::row::{columns, number_titles, pair, row};
 use model::worker::inside::PAIRS_MAX;
+use view_model::archive::unreadable;
 use view_model::inside::Picture;
 use view_model::inside::row::TERM_COLUMN;
 use view_model::text::figures::{count, grouped};
@@ -134,7 +135,7 @@ fn Snapshot(
             (None, Some(damage)) => {
                 view! {
                     <span class="note problem" title=damage>
-                        <span>"damaged"</span>
+                        <span>{unreadable(row.is_newer)}</span>
                     </span>
                 }
                     .into_any()

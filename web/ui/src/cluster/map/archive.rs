@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use model::archive::{ArchiveState, RestoreStatus, RestoreStep};
 use model::worker::inside::Entry;
-use view_model::archive::{STEPS, data_line, last_entries, remark, snapshot_line};
+use view_model::archive::{STEPS, data_line, last_entries, remark, snapshot_line, unreadable};
 use view_model::logs::command::entry_text;
 use view_model::map::client::archive_line;
 use view_model::map::ring::Ring;
@@ -52,12 +52,14 @@ pub fn Archive(
             .content
             .as_ref()
             .is_some_and(|content| content.data.keys == 0);
-        let text = row.content.map_or("damaged".to_owned(), |content| {
-            snapshot_line(
-                &content,
-                SNAPSHOT_LETTERS_MIN.max((size.get().0 / SNAPSHOT_LETTER_WIDTH) as usize),
-            )
-        });
+        let text = row
+            .content
+            .map_or(unreadable(row.is_newer).to_owned(), |content| {
+                snapshot_line(
+                    &content,
+                    SNAPSHOT_LETTERS_MIN.max((size.get().0 / SNAPSHOT_LETTER_WIDTH) as usize),
+                )
+            });
         Some(view! {
             <b class=if is_empty { "none" } else { "data" } translate="no">
                 {isolated(&text)}
@@ -65,9 +67,9 @@ pub fn Archive(
             <small>{format!("up to index {}", grouped(row.index))}</small>
         })
     };
-    let cell = move |entry: Option<&Entry>| {
+    let cell = move |entry: Result<&Entry, &'static str>| {
         match entry {
-        Some(entry) => view! {
+        Ok(entry) => view! {
             <b
                 class=format!("log-entry committed term-{}", shown.term_colours.read().of(entry.term))
                 class:minor=entry.key.is_none()
@@ -77,7 +79,7 @@ pub fn Archive(
                 {data(&entry_text(entry))}
             </b>
         }.into_any(),
-        None => view! { <b class="log-entry bad">"damaged"</b> }.into_any(),
+        Err(word) => view! { <b class="log-entry bad">{word}</b> }.into_any(),
     }
     };
     let wal = move || {

@@ -71,3 +71,11 @@ fn only_a_majority_replaces_a_lost_disk() {
     assert_eq!(offered(1, fails(Code::Forgotten)), []);
     assert_eq!(offered(1, fails(Code::StorageFull)), [Stop, Start, Wipe]);
 }
+
+#[test]
+fn a_disk_from_a_newer_build_can_only_be_tried_again() {
+    let fail = |node: &mut NodeStatus| {
+        (node.state, node.problem_code) = (State::Failed, Some(Code::UnreadableCluster));
+    };
+    assert_eq!(offered(1, fail), [Start]);
+}
