@@ -5,6 +5,9 @@
 //!
 //! Measurements and experiments also hold the cluster's one exclusive lock, [`names::faults_lock`]. They take it before
 //! they announce themselves, because an announcement ends the conditions of the activity that ran before.
+//!
+//! Activities begin one at a time, under [`names::admission_lock`]. An announcement can be late, so a tab finds out what
+//! runs from the locks that are held.
 
 use futures_util::future::{FutureExt, RemoteHandle, pending};
 use wasm_bindgen_futures::spawn_local;
@@ -13,16 +16,19 @@ use crate::control::Control;
 use crate::page::experiment_note::unfinished_experiment;
 use crate::state::PageState;
 use browser::clock::{wall_ms, within};
-use browser::lock::{self, Held, Mode};
+use browser::lock::{self, Held, LockState, Mode};
 use model::api::speed::Disturbance;
 use model::protocol::names::{self, TabId};
-use model::settings::activity::{ActivityId, Kind};
+use model::settings::activity::{Activity, ActivityId, Kind};
 use model::settings::layers::Message;
 use model::{ApiError, Change, Code, Update};
 use storage::registry::RegistryError;
 
-/// How long to wait for the exclusive lock. After each experiment, other tabs take it for a moment to look for changes to undo.
-const EXCLUSIVE_WAIT_MS: u32 = 2_000;
+/// How long to wait for the exclusive lock, or for a rival's lock. An activity that has just ended can still hold these,
+/// and after each experiment, other tabs take the exclusive lock for a moment to look for changes to undo.
+const RELEASE_WAIT_MS: u32 = 2_000;
+/// How long to wait while other activities are being admitted.
+const ADMISSION_WAIT_MS: u32 = 5 * RELEASE_WAIT_MS;
 
 #[derive(Clone, Copy)]
 pub struct Activities {
@@ -88,17 +94,16 @@ impl Activities {
     async fn begin_with(self, kind: Kind, mode: Mode) -> Result<Guard, ApiError> {
         self.page.ready().await?;
         self.check(&kind)?;
+        let _admission = self.take_admission_lock().await?;
+        let lock_holders = self.lock_holders().await?;
+        self.check_lock_holders(&kind, &lock_holders).await?;
         let exclusive_lock = self.take_exclusive_lock(&kind, mode).await?;
-        let activity = self
-            .page
-            .settings
-            .borrow_mut()
-            .begin(wall_ms(), &self.tab(), kind);
-        let lock = self.hold_lock(&activity.id).await?;
-        // Another activity may have begun meanwhile. The exclusive lock rules out a rival, and a load may run beside its holder.
-        if exclusive_lock.is_none() {
-            self.check(&activity.kind)?;
-        }
+        let activity =
+            self.page
+                .settings
+                .borrow_mut()
+                .begin(wall_ms(), &self.tab(), kind, &lock_holders);
+        let lock = self.hold_lock(&activity).await?;
         let id = activity.id.clone();
         self.publish(Message::Activity(activity));
         Ok(Guard {
@@ -115,13 +120,55 @@ impl Activities {
         self.control.filter(|_| !self.page.capabilities.time)
     }
 
+    async fn take_admission_lock(self) -> Result<Option<Held>, ApiError> {
+        if self.shared_control().is_none() {
+            return Ok(None);
+        }
+        let name = names::admission_lock(&self.page.name);
+        let answer = within(lock::acquire(&name, Mode::Wait), ADMISSION_WAIT_MS).await;
+        let message = "Another tab is starting an experiment, a measurement or a load, and doesn't answer. Show that tab or close it.";
+        let answer = answer.ok_or_else(|| ApiError::new(Code::Busy, message))?;
+        Ok(answer.map_err(RegistryError::from)?)
+    }
+
+    /// The activities whose locks are held, in any tab.
+    async fn lock_holders(self) -> Result<Vec<Activity>, RegistryError> {
+        if self.shared_control().is_none() {
+            return Ok(Vec::new());
+        }
+        let locks = lock::query().await?;
+        let held = locks.iter().filter(|(_, state)| *state == LockState::Held);
+        Ok(held
+            .filter_map(|(name, _)| Activity::from_lock_name(&self.page.name, name))
+            .collect())
+    }
+
+    /// Fails with `BUSY` if one of these activities excludes this kind, and doesn't end at once.
+    async fn check_lock_holders(self, kind: &Kind, holders: &[Activity]) -> Result<(), ApiError> {
+        self.check(kind)?;
+        // An experiment that has moved away from a frozen tab keeps its lock there. So the exclusive lock decides about experiments.
+        for holder in holders
+            .iter()
+            .filter(|holder| !matches!(holder.kind, Kind::Experiment { .. }))
+        {
+            if let Err(busy) = holder.admit(kind, &self.tab()) {
+                let name = holder.lock_name(&self.page.name);
+                within(lock::acquire(&name, Mode::Shared), RELEASE_WAIT_MS)
+                    .await
+                    .ok_or(busy)?
+                    .map_err(RegistryError::from)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Returns `None` if this activity doesn't need the lock.
     async fn take_exclusive_lock(self, kind: &Kind, mode: Mode) -> Result<Option<Held>, ApiError> {
         if !kind.is_exclusive() || self.shared_control().is_none() {
             return Ok(None);
         }
         let name = names::faults_lock(&self.page.name);
-        let answer = within(lock::acquire(&name, mode), EXCLUSIVE_WAIT_MS).await;
+        let answer = within(lock::acquire(&name, mode), RELEASE_WAIT_MS).await;
         let held = answer.transpose().map_err(RegistryError::from)?.flatten();
         // An experiment whose tab has closed holds no lock. Only another experiment can continue or undo it.
         let unfinished = unfinished_experiment(&self.page.name);
@@ -141,11 +188,14 @@ impl Activities {
         Err(ApiError::new(Code::Busy, message))
     }
 
-    async fn hold_lock(self, id: &ActivityId) -> Result<Option<RemoteHandle<()>>, RegistryError> {
+    async fn hold_lock(
+        self,
+        activity: &Activity,
+    ) -> Result<Option<RemoteHandle<()>>, RegistryError> {
         let Some(control) = self.shared_control() else {
             return Ok(None);
         };
-        let name = names::activity_lock(&self.page.name, id);
+        let name = activity.lock_name(&self.page.name);
         let mut held = lock::acquire(&name, Mode::Wait).await?;
         let hold = async move {
             // In a room, a lock ends with the device's connection.

@@ -84,6 +84,68 @@ pub async fn a_refused_start_leaves_the_conditions_alone(case: &Case) -> Result<
     Ok(())
 }
 
+/// Each of these may not begin beside the other. The tabs don't hear of each other's activities in time.
+pub async fn only_one_of_two_rivals_starts(case: &Case) -> Result<()> {
+    let (first, second) = case.open_with_client().await?;
+    first.healthy(3).await?;
+    let measure = "tabraft.measure({ fault: 'none', trials: 2 })";
+    let bench = "tabraft.bench({ ops: 300, floor: false })";
+    for calls in [[measure, bench], [bench, measure]] {
+        let both = format!(
+            "return (await Promise.allSettled([{}])).map(({{ reason }}) => reason?.code ?? 'ran')",
+            calls.join(", ")
+        );
+        let outcomes = first.execute(&both).await?;
+        ensure!(outcomes == json!(["ran", "BUSY"]), "{calls:?}: {outcomes}");
+    }
+
+    first.execute(DELAY_ANNOUNCEMENTS).await?;
+    first
+        .run(MEASURE, json!({ "fault": "none", "trials": 100 }))
+        .await?;
+    second
+        .until("(await tabraft.scan('measure/')).length")
+        .await?;
+    second.refuses("bench", json!([]), "BUSY").await?;
+    let take_over = second
+        .execute("await tabraftActivity.begin('Tour', true, true)")
+        .await;
+    ensure!(code_of(take_over)? == "BUSY");
+    Ok(())
+}
+
+/// Holds back the news that this tab has got the exclusive lock, or has lost it, until `harness.go()` is called.
+const DELAY_EXCLUSIVE_LOCK: &str = "const request = navigator.locks.request.bind(navigator.locks);
+    const gate = new Promise((open) => (harness.go = open));
+    navigator.locks.request = (name, options, hold) => {
+        if (!options.steal) return request(name, options, hold);
+        const holdLater = (lock) => (harness.hasStolen = true) && gate.then(() => hold(lock));
+        return request(name, options, holdLater).finally(() => gate);
+    }";
+
+/// The visitor passes through a slow tab on the way to another one. Both take the experiment over.
+pub async fn the_last_tab_keeps_an_experiment(case: &Case) -> Result<()> {
+    let (passed, front) = case.open_with_client().await?;
+    front.healthy(3).await?;
+    let take_over = "harness.id = tabraftActivity.begin('Tour', true, true); harness.id.then(() => (harness.hasBegun = true))";
+    passed.execute(DELAY_EXCLUSIVE_LOCK).await?;
+    passed.execute(take_over).await?;
+    passed.until("harness.hasStolen").await?;
+    front.execute(take_over).await?;
+    front.until("harness.hasBegun || (await navigator.locks.query()).pending.some(({ name }) => name.endsWith(':admission'))").await?;
+    // This change travels behind the slow tab's announcement.
+    passed.execute("harness.go(); await tabraftActivity.lost(await harness.id); await tabraft.configure({ catchupEntries: 9 })").await?;
+    front
+        .until("(await tabraft.settings()).catchupEntries === 9")
+        .await?;
+    front
+        .execute("await tabraftActivity.add(await harness.id, { tickMs: 60 })")
+        .await?;
+    passed
+        .until("(await tabraft.settings()).tickMs === 60")
+        .await
+}
+
 pub async fn starting_over_keeps_no_conditions(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     let own = tab.settings().await?;

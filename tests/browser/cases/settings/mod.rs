@@ -14,6 +14,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, layers::the_delay_lies_below_faults),
     entry!(CHROMIUM of ALL, activities::conditions_reach_all_nodes_and_end).quick(),
     entry!(CHROMIUM of ALL, activities::a_refused_start_leaves_the_conditions_alone),
+    entry!(CHROMIUM of ALL, activities::only_one_of_two_rivals_starts),
+    entry!(CHROMIUM of ALL, activities::the_last_tab_keeps_an_experiment).quick(),
     entry!(CHROMIUM of ALL, activities::starting_over_keeps_no_conditions),
     entry!(CHROMIUM of ALL, activities::a_change_ends_a_measurement_and_stays),
     entry!(CHROMIUM of ALL, activities::a_trial_beside_a_load_does_not_count),

@@ -13,7 +13,6 @@ use browser::clock::wall_ms;
 use browser::lock::{self, Mode};
 use model::api::notice::Cause;
 use model::protocol::messages::TabMessage;
-use model::protocol::names;
 use model::recording::event::Occurrence;
 use model::settings::activity::{Activity, Kind};
 use model::settings::layers::{Differences, Message};
@@ -101,22 +100,17 @@ impl LiveSettings {
     }
 
     /// Ends an activity in this tab once nobody holds its lock.
-    pub(crate) fn end_with_lock(self, Activity { id, kind, .. }: Activity) {
+    pub(crate) fn end_with_lock(self, activity: Activity) {
         spawn_local(async move {
-            drop(
-                lock::acquire(
-                    &names::activity_lock(&self.peers.page.name, &id),
-                    Mode::Shared,
-                )
-                .await,
-            );
+            let name = activity.lock_name(&self.peers.page.name);
+            drop(lock::acquire(&name, Mode::Shared).await);
             if let Kind::Experiment {
                 is_portable: true, ..
-            } = kind
+            } = activity.kind
             {
                 TimeoutFuture::new(TAKE_OVER_MS).await;
             }
-            self.apply(Message::Ended(id));
+            self.apply(Message::Ended(activity.id));
         });
     }
 

@@ -120,9 +120,14 @@ pub fn window(cluster: &str, node: u64) -> String {
     format!("{OUR_WINDOWS}{cluster}:{node}")
 }
 
-/// Held while an activity runs. Other tabs wait for it, to learn of its end.
-pub fn activity_lock(cluster: &str, (began_ms, tab): &(u64, TabId)) -> String {
-    format!("tabraft:{cluster}:activity:{began_ms}:{tab}")
+/// The beginning of the name of each [activity's lock](crate::settings::activity::Activity::lock_name).
+pub fn activity_locks(cluster: &str) -> String {
+    format!("tabraft:{cluster}:activity:")
+}
+
+/// Held while a tab decides whether an activity may begin.
+pub fn admission_lock(cluster: &str) -> String {
+    format!("tabraft:{cluster}:admission")
 }
 
 /// The exclusive lock. It is held while an experiment or a measurement runs, or while its faults are undone.

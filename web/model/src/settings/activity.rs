@@ -1,8 +1,10 @@
 //! What runs on a cluster for a while, and what may run beside it.
 
+use std::mem::discriminant;
+
 use serde::{Deserialize, Serialize};
 
-use crate::protocol::names::tab_name;
+use crate::protocol::names::{activity_locks, tab_name};
 use crate::settings::merged::Stamp;
 use crate::{ApiError, Change, Code};
 
@@ -26,6 +28,18 @@ pub enum Kind {
 }
 
 impl Kind {
+    /// One of each kind. A lock's name has a position in this list.
+    const ALL: [Self; 5] = [
+        Self::Measurement { by_hand: false },
+        Self::Experiment {
+            title: String::new(),
+            is_portable: false,
+        },
+        Self::Load,
+        Self::SpeedTest,
+        Self::KeyDeletion,
+    ];
+
     pub fn is_measurement(&self) -> bool {
         matches!(self, Self::Measurement { .. })
     }
@@ -48,6 +62,31 @@ pub struct Activity {
 impl Activity {
     pub fn tab(&self) -> &str {
         &self.id.1
+    }
+
+    /// The lock that its tab holds while it runs. Other tabs wait for that lock, to learn of its end.
+    pub fn lock_name(&self, cluster: &str) -> String {
+        let is_same = |kind: &Kind| discriminant(kind) == discriminant(&self.kind);
+        let kind = Kind::ALL.iter().position(is_same).unwrap_or_default();
+        let (began_ms, tab) = &self.id;
+        format!("{}{kind}:{began_ms}:{tab}", activity_locks(cluster))
+    }
+
+    /// The activity that holds this lock, without its conditions and the fields of its kind. `None` for any other lock.
+    pub fn from_lock_name(cluster: &str, name: &str) -> Option<Self> {
+        let (kind, id) = name
+            .strip_prefix(&activity_locks(cluster))?
+            .split_once(':')?;
+        let (began_ms, tab) = id.split_once(':')?;
+        let id = (began_ms.parse().ok()?, tab.to_owned());
+        Some(Self {
+            kind: Kind::ALL
+                .into_iter()
+                .nth(kind.parse::<u64>().ok()? as usize)?,
+            conditions: Change::default(),
+            revised: id.clone(),
+            id,
+        })
     }
 
     /// Says what runs, for the visitor of `tab`.

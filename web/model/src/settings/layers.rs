@@ -190,7 +190,16 @@ impl Layers {
     /// Gives an id to an activity that [`Self::admit`] has allowed. It runs once its message is handled.
     ///
     /// For an exclusive activity, the caller must hold the exclusive lock, because the message ends any older one.
-    pub fn begin(&mut self, now_ms: f64, tab: &TabId, kind: Kind) -> Activity {
+    /// `lock_holders` are the activities whose locks are held. The id is newer than theirs, even if their messages are still on their way.
+    pub fn begin(
+        &mut self,
+        now_ms: f64,
+        tab: &TabId,
+        kind: Kind,
+        lock_holders: &[Activity],
+    ) -> Activity {
+        let ids_ms = lock_holders.iter().map(|holder| holder.id.0);
+        self.newest_ms = ids_ms.fold(self.newest_ms, u64::max);
         let id = self.stamp(now_ms, tab);
         self.newest_ms = id.0;
         // An experiment that moves here keeps its conditions.
@@ -394,7 +403,7 @@ impl Layers {
     fn on_activity(&mut self, new: Activity) -> Result<(), String> {
         self.defaults.changed(&new.conditions)?;
         self.newest_ms = self.newest_ms.max(new.revised.0);
-        // An exclusive activity gets its id while it holds the exclusive lock, so the older of two has lost that lock.
+        // Exclusive activities get their ids in the order in which they take the exclusive lock, so the older of two has lost it.
         let is_rival = |old: &&mut Activity| {
             old.id == new.id || old.kind.is_exclusive() && new.kind.is_exclusive()
         };

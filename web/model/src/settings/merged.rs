@@ -20,7 +20,7 @@ pub type Stamp = (u64, TabId);
 
 /// Creates a stamp for a change that is made now, by a tab that knows of changes up to `newest`.
 pub fn stamp(now_ms: f64, newest: u64, tab: &TabId) -> Stamp {
-    ((now_ms as u64).max(newest + 1), tab.clone())
+    ((now_ms as u64).max(newest.saturating_add(1)), tab.clone())
 }
 
 /// The last change of each direction of each link.

@@ -256,7 +256,16 @@ impl World {
         if layers.admit(id, &kind).is_err() {
             return assert!(self.has_delays);
         }
-        let activity = layers.begin(self.now_ms, id, kind);
+        // The tab that steals the lock may not have heard of the holder yet, and its clock may be behind.
+        let behind_ms = if holder.is_some() {
+            self.rng.u8(..50)
+        } else {
+            0
+        };
+        let lock_names = self.running.iter().map(|running| running.lock_name("test"));
+        let lock_holders =
+            Vec::from_iter(lock_names.filter_map(|name| Activity::from_lock_name("test", &name)));
+        let activity = layers.begin(self.now_ms - f64::from(behind_ms), id, kind, &lock_holders);
         if let Some((loser, lost)) = holder {
             self.tabs[loser].watched.push(lost);
         }
@@ -441,8 +450,8 @@ fn an_activity_that_was_replaced_cannot_set_conditions() {
     let tab = "A".to_owned();
     let mut layers = Layers::new(Settings::default(), [].into_iter());
     let kind = Kind::Measurement { by_hand: false };
-    let first = layers.begin(1.0, &tab, kind.clone());
-    let second = layers.begin(2.0, &"B".to_owned(), kind);
+    let first = layers.begin(1.0, &tab, kind.clone(), &[]);
+    let second = layers.begin(2.0, &"B".to_owned(), kind, &[]);
     for activity in [&first, &second] {
         layers.handle(Message::Activity(activity.clone())).unwrap();
     }
@@ -456,7 +465,7 @@ fn a_change_ends_a_measurement_and_is_in_force_at_once() {
         "A".to_owned(),
         Layers::new(Settings::default(), [].into_iter()),
     );
-    let mut activity = layers.begin(1.0, &tab, Kind::Measurement { by_hand: false });
+    let mut activity = layers.begin(1.0, &tab, Kind::Measurement { by_hand: false }, &[]);
     activity.conditions = Change::of(&[("tick_ms", "100"), ("succession", "off")]);
     layers.handle(Message::Activity(activity.clone())).unwrap();
     let mut choose = |tick| {
