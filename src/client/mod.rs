@@ -324,6 +324,12 @@ impl Client {
         })
     }
 
+    /// The `answered_below` that the next write of this session would carry: all calls with a lower sequence number have
+    /// ended. It is 0 if the client no longer uses the session.
+    pub fn answered_below(&self, session: u64) -> u64 {
+        self.session.finished_below(session)
+    }
+
     /// Whether nothing is queued or in flight.
     pub fn is_idle(&self) -> bool {
         self.in_flight.is_empty() && !self.has_queued()

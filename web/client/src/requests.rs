@@ -153,16 +153,14 @@ impl Requests {
         }
     }
 
-    /// The write that was sent with this ticket, and whether its call still waits for an answer.
-    pub fn followed_write(&self, ticket: u64) -> Option<(WriteId, bool)> {
+    /// The write that was sent with this ticket, and the [`Client::answered_below`] of its session.
+    pub fn followed_write(&self, ticket: u64) -> Option<(WriteId, u64)> {
         let followed = self
             .followed
             .get()
             .filter(|followed| followed.ticket == ticket)?;
-        Some((
-            followed.write?,
-            self.callers.borrow().contains_key(&followed.call),
-        ))
+        let write = followed.write?;
+        Some((write, self.client.borrow().answered_below(write.session)))
     }
 
     /// The node to which the last write or read of a key was sent, or 0.

@@ -65,6 +65,11 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, navigation::scripts_highlight_their_controls).quick(),
     entry!(CHROMIUM of ALL, write_outcomes::a_replaced_write_is_discarded).quick(),
     entry!(CHROMIUM, write_outcomes::a_late_delete_is_committed),
+    entry!(
+        CHROMIUM,
+        write_outcomes::an_open_call_defers_the_cancellation
+    )
+    .waiting(),
     entry!(CHROMIUM, write_outcomes::a_nodes_view_follows_its_write),
     entry!(CHROMIUM of ALL, node_menu::submenus_replace_the_list).quick(),
     entry!(CHROMIUM, node_menu::lessons_lead_through_submenus),

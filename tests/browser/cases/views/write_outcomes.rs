@@ -76,3 +76,32 @@ pub async fn a_nodes_view_follows_its_write(case: &Case) -> Result<()> {
     view.call("heal", json!([])).await?;
     view.says("result", "was discarded").await.map(drop)
 }
+
+/// While an earlier call of the tab is open, no request can cancel a later write. So the tab must not send one.
+pub async fn an_open_call_defers_the_cancellation(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    let leader = tab.healthy(3).await?;
+    let follower = leader % 3 + 1;
+    tab.put("city", "Rome").await?;
+    tab.call("link", json!([follower, leader, { "delayMs": 10_000 }]))
+        .await?;
+    tab.run(
+        "tabraft.put('a', '1', { node: args, timeoutMs: 60_000 })",
+        json!(follower),
+    )
+    .await?;
+    tab.fill("key", "city").await?;
+    tab.fill("value", "Oslo").await?;
+    tab.press(&format!("more-{follower}")).await?;
+    tab.press("put-here").await?;
+    tab.fails("result", "TIMEOUT").await?;
+    let log = tab.says(&format!("log-{leader}"), "a = 1").await?;
+    let (before, _) = log.split_once("a = 1").context("no entry")?;
+    ensure!(!before.contains("cancel"), "{log}");
+    // Once that call has ended, the delayed write and its cancellation race each other.
+    tab.until("/was discarded|was committed/.test(the('result').textContent)")
+        .await?;
+    let is_discarded = tab.text("result").await?.contains("was discarded");
+    tab.ensure_value("city", if is_discarded { "Rome" } else { "Oslo" })
+        .await
+}

@@ -73,7 +73,7 @@ impl Outcomes {
             let Some(connection) = self.peers.connection() else {
                 continue;
             };
-            let Some((write, is_waiting)) = connection.requests.followed_write(ticket) else {
+            let Some((write, answered_below)) = connection.requests.followed_write(ticket) else {
                 continue;
             };
             let status = self.status();
@@ -104,10 +104,9 @@ impl Outcomes {
                 return Some(());
             }
             let has_leader = matches!(self.peers.state().target(), Target::Leader(_));
-            if !is_waiting
-                && has_leader
+            if has_leader
                 && !self.is_giving_up.get()
-                && follower.should_give_up(&outcome)
+                && follower.should_give_up(&outcome, answered_below)
             {
                 self.give_up(write, key);
             }

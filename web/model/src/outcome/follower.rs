@@ -126,12 +126,14 @@ impl Follower {
         })
     }
 
-    /// Whether to send [`WriteId::give_up`] now. Call this only after the write's call has ended, and only while there is a
-    /// leader. It counts as an attempt if it returns `true`.
+    /// Whether to send [`WriteId::give_up`] now. Call this only while there is a leader. It counts as an attempt if it returns
+    /// `true`.
+    ///
+    /// The request would carry `answered_below`. That cancels the write only once its own call and all earlier ones have ended.
     ///
     /// Giving up is always safe. But it adds an entry to the log, so it waits while any log may still commit the write: that is
     /// what the visitor wants to watch.
-    pub fn should_give_up(&mut self, outcome: &WriteOutcome) -> bool {
+    pub fn should_give_up(&mut self, outcome: &WriteOutcome, answered_below: u64) -> bool {
         let is_in_no_log = match outcome {
             WriteOutcome::Open(Whereabouts::Replaced(_)) => true,
             WriteOutcome::Open(Whereabouts::NotFound { silent }) => {
@@ -140,7 +142,8 @@ impl Follower {
             }
             _ => false,
         };
-        let should = is_in_no_log && self.write.has_session() && self.give_ups < GIVE_UPS_MAX;
+        let should =
+            is_in_no_log && answered_below > self.write.seq && self.give_ups < GIVE_UPS_MAX;
         self.give_ups += u8::from(should);
         should
     }

@@ -244,10 +244,9 @@ impl Visitor {
         }));
         let outcome = follower.on_findings(status, &findings);
         followed.is_known = !outcome.is_open();
-        let gives_up = followed.has_ended
-            && matches!(target, Target::Leader(_))
+        let gives_up = matches!(target, Target::Leader(_))
             && self.give_up_call.is_none()
-            && follower.should_give_up(&outcome);
+            && follower.should_give_up(&outcome, self.client.answered_below(write.session));
         let truth = Truth {
             world,
             status,
