@@ -76,7 +76,7 @@ declare namespace Tabraft {
     exportSnapshot(options?: Timed & { node?: number }): Promise<NamedBlob>;
     /** ° Makes a new cluster from such a file. Open it at `url`. This cluster stays as it is. */
     restore(file: Blob, options: { cluster: string; nodes?: number; archive?: boolean }): Promise<Restored>;
-    /** ° If half of the voters or more have lost their data, replaces all nodes by new ones with the newest data that is left, and reloads the tabs. */
+    /** ° If half of the voters or more have lost their data, replaces all nodes by new ones with the newest data that is left, and reloads the tabs. Uncommitted and discarded writes can return. */
     continueWithRest(): Promise<{ from: number | null; keys: number; nodes: number[] }>;
     /** ° The state of the archive, or `null` if the cluster has none. */
     archive(): Promise<Archive | null>;
