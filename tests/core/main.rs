@@ -20,6 +20,7 @@ mod limits;
 mod linear;
 mod mem_storage;
 mod paper;
+mod protocol;
 mod raftexample;
 mod reads;
 mod relapses;

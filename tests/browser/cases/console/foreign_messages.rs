@@ -2,6 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use crate::header::Header;
+use model::Code;
+use model::api::notice::Cause;
 use tabraft_browser_tests::prelude::*;
 
 /// While the cluster works, each channel gets garbage, truncated and bit-flipped copies of real messages, and
@@ -167,3 +170,14 @@ const POST_GARBAGE: &str = r#"
     for (const channel of harness.open) channel.close();
     return { posted, frames: frames.length, objects: objects.length };
 "#;
+
+/// Tabs of builds with different messages can't see each other's nodes, so the page says what is wrong.
+pub async fn a_tab_of_another_build_is_named(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    let answer =
+        "const channel = new BroadcastChannel(`tabraft:${(await tabraft.status()).cluster}:tabs`);
+        const { data } = await new Promise((heard) => (channel.onmessage = heard));
+        channel.postMessage({ ...data, protocol: data.protocol + 1, word: 'Unknown' })";
+    tab.execute(answer).await?;
+    tab.shows_notices(&[Cause::Error(Code::Protocol)]).await
+}

@@ -16,6 +16,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, first_steps::enter_keeps_the_condition),
     entry!(CHROMIUM, bad_input::bad_url),
     entry!(CHROMIUM, foreign_messages::foreign_messages),
+    entry!(CHROMIUM, foreign_messages::a_tab_of_another_build_is_named),
     entry!(CHROMIUM, linearizability::keys_of_others),
     entry!(CHROMIUM, types::types_of_scripts).quick(),
     entry!(CHROMIUM, concurrent_calls::everybody_hears),

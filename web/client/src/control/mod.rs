@@ -65,10 +65,11 @@ use crate::tabs::Tabs;
 use crate::time::Time;
 use browser::clock::ticking_ms;
 use browser::random::random_number;
+use model::api::notice::Cause;
 use model::cluster::state::ClusterRecord;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::tab_name;
-use model::{ApiError, Status, Traffic};
+use model::{ApiError, Code, Status, Traffic};
 
 /// How often to ask the browser which nodes are hosted, in milliseconds. While all of them run, this is
 /// rarely needed, if `deaths` notices the next change. In a room, it doesn't.
@@ -161,10 +162,16 @@ impl Control {
         );
         let requests = Requests::open(name, identity, client, peers.backend.window_bytes())
             .map_err(no_channel)?;
-        let tabs = Tabs::join(name, identity, tab, |from, message| {
-            self.on_message(from, message)
-        })
-        .map_err(no_channel)?;
+        let on_message = |from, message| self.on_message(from, message);
+        let on_other_build = || {
+            let sentence = "Another tab of this cluster runs a different version of tabraft, so the two tabs can't see each other's nodes. Reload all tabs.";
+            peers
+                .page
+                .notices
+                .add(Cause::Error(Code::Protocol), sentence);
+        };
+        let tabs =
+            Tabs::join(name, identity, tab, on_message, on_other_build).map_err(no_channel)?;
         data.connect(
             Rc::new(NodeStore(peers)),
             Checker::new(name, identity, client)?,

@@ -49,7 +49,8 @@ pub struct Tabs {
 }
 
 impl Tabs {
-    /// Joins the tabs' channel. `listener` gets every message of this cluster.
+    /// Joins the tabs' channel. `listener` gets every message of this cluster. `on_other_build` is called for the first message
+    /// that has another [`TAB_PROTOCOL`].
     ///
     /// # Errors
     /// The browser's, if it has no channels.
@@ -58,16 +59,23 @@ impl Tabs {
         identity: u64,
         tab: TabId,
         listener: impl Fn(TabId, TabMessage) + 'static,
+        on_other_build: impl FnOnce() + 'static,
     ) -> Result<Self, JsValue> {
         let identity = format!("{identity:016x}");
         let ours = identity.clone();
+        let on_other_build = Cell::new(Some(on_other_build));
         let listener: Listener = Rc::new(move |message| {
             // Anything can be sent on a channel. Ignore what isn't one of our messages.
-            if let Ok(envelope) = serde_wasm_bindgen::from_value::<TabEnvelope>(message)
+            if let Ok(envelope) = serde_wasm_bindgen::from_value::<TabEnvelope>(message.clone())
                 && envelope.protocol == TAB_PROTOCOL
-                && envelope.identity == ours
             {
-                listener(envelope.from, envelope.message);
+                if envelope.identity == ours {
+                    listener(envelope.from, envelope.message);
+                }
+            } else if is_of_other_build(&message)
+                && let Some(on_other_build) = on_other_build.take()
+            {
+                on_other_build();
             }
         });
         let shared = listener.clone();
@@ -199,4 +207,12 @@ impl Tabs {
             drop(waiting.send(result));
         }
     }
+}
+
+/// Such a message may have any shape, except for its version.
+fn is_of_other_build(message: &JsValue) -> bool {
+    let protocol = js_sys::Reflect::get(message, &"protocol".into()).unwrap_or_default();
+    protocol.as_f64().is_some_and(|number| {
+        (1.0..=f64::from(u32::MAX)).contains(&number) && number != f64::from(TAB_PROTOCOL)
+    })
 }

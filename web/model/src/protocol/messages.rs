@@ -26,7 +26,7 @@ use crate::worker::inside::{DiskPage, DiskQuery, Memory};
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both
 /// must come from the same build, but a cached worker can be older than its page.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+17");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+18");
 
 /// Everything that a worker needs to host a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -176,8 +176,8 @@ pub struct TabEnvelope {
     pub message: TabMessage,
 }
 
-/// The version of the messages between tabs.
-pub const TAB_PROTOCOL: u32 = 16;
+/// The version of the messages between tabs. `tests/core/protocol.rs` fails if they change and this doesn't.
+pub const TAB_PROTOCOL: u32 = 17;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {
