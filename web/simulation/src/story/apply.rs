@@ -135,6 +135,7 @@ impl Player {
 
     fn wipe(&mut self, id: u64) {
         self.crash(&[id]);
+        self.first_entries.retain(|(_, node), _| *node != id);
         self.world.wipe(id);
         self.world
             .hosts

@@ -1,7 +1,7 @@
 //! What messages say, in words that the story has explained by then.
 
 use tabraft::kv::{Command, Op};
-use tabraft::node::Reason;
+use tabraft::node::{Node, Reason};
 use tabraft::wire::{Address, Answer, Ask, Body, RaftKind, RaftMessage};
 
 use super::player::{Pending, Player};
@@ -11,6 +11,8 @@ use model::word;
 pub type Label = (String, Tone);
 
 pub const QUESTION: &str = "x?";
+/// The index of the first leader's no-op. Most scenes begin after it, and it would fill one of a card's three places.
+const FIRST_NO_OP: u64 = 2;
 
 pub fn assignment(value: &[u8]) -> String {
     format!("x = {}", String::from_utf8_lossy(value))
@@ -38,9 +40,34 @@ pub fn answer(answer: &Answer, was_logged: bool) -> Label {
 }
 
 impl Player {
-    /// `None` if entries of its kind aren't visible.
-    pub fn entry_text(&self, data: &[u8]) -> Option<String> {
-        write_of(data).or_else(|| (self.parts.no_ops || self.parts.rows).then(|| word!("no-op")))
+    /// `None` for a no-op that isn't visible. One that conflicts with another entry is always visible: without it, the
+    /// other entry would seem to be deleted because the leader's log is shorter.
+    pub fn entry_text(&self, index: u64, data: &[u8]) -> Option<String> {
+        let rivals = self.first_entries.range((index, 0)..(index + 1, 0));
+        let terms = rivals.map(|(_, (term, _))| term);
+        let is_visible = self.parts.rows
+            || self.parts.no_ops && index > FIRST_NO_OP
+            || self.parts.log && terms.clone().min() != terms.max();
+        write_of(data).or_else(|| is_visible.then(|| word!("no-op")))
+    }
+
+    /// Names the first conflict that a node's log has lost.
+    pub fn replacement(&self, node: &Node) -> Option<String> {
+        node.log().iter().find_map(|entry| {
+            let (term, data) = self
+                .first_entries
+                .get(&(entry.index, node.id()))
+                .filter(|(term, _)| self.parts.log && *term != entry.term)?;
+            let (new, old) = if self.parts.rows {
+                let place = word!("entry {index}", index = entry.index);
+                let [new, old] = [entry.term, *term].map(|term| word!("term {term}", term = term));
+                (format!("{place}: {new}"), old)
+            } else {
+                let text = |data| self.entry_text(entry.index, data);
+                (text(&entry.data)?, text(data)?)
+            };
+            Some(word!("{new} replaced {old}", new = new, old = old))
+        })
     }
 
     /// `None` if the message isn't drawn, and an empty text for a dot.
@@ -112,7 +139,7 @@ impl Player {
             open.any(|entry| {
                 entry.index <= request.commit
                     && self.committed.contains(&(entry.index, entry.term))
-                    && self.entry_text(&entry.data).is_some()
+                    && self.entry_text(entry.index, &entry.data).is_some()
             })
         })
     }
@@ -165,7 +192,7 @@ impl Player {
     fn refusal(&self, reason: Reason, request: &RaftMessage) -> String {
         let [sender, receiver] = [request.from, request.to].map(|id| {
             let entries = self.node(id).into_iter().flat_map(|node| node.log().iter());
-            Vec::from_iter(entries.filter_map(|entry| self.entry_text(&entry.data)))
+            Vec::from_iter(entries.filter_map(|entry| self.entry_text(entry.index, &entry.data)))
         });
         match reason {
             Reason::LaterTerm(term) if self.parts.terms => word!("no: term {term}", term = term),

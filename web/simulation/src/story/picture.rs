@@ -130,7 +130,7 @@ impl Player {
             self.parts.members && entry.kind != EntryKind::Normal && entry.data.is_empty();
         match self.first_members.get(&id) {
             Some(first) if leaves_joint => Some(id_range(&first.voters)),
-            _ => self.entry_text(&entry.data),
+            _ => self.entry_text(entry.index, &entry.data),
         }
     }
 
@@ -267,6 +267,9 @@ impl Player {
                     ),
                     false,
                 )),
+                (_, Role::Follower) if parts.roles => {
+                    self.replacement(node).map(|text| (text, false))
+                }
                 _ => self.count(node).filter(|_| parts.count),
             },
             notes: self.notes(node),
@@ -334,12 +337,12 @@ impl Player {
         Some((text, copies.is_committed))
     }
 
-    /// Of a leader's last visible entry, if that is of its own term.
+    /// Of a leader's last write, if that is of its own term.
     pub fn copies(&self, node: &Node) -> Option<Copies> {
         let last = node
             .log()
             .iter()
-            .filter_map(|entry| Some((entry, self.entry_text(&entry.data)?)))
+            .filter_map(|entry| Some((entry, write_of(&entry.data)?)))
             .last();
         let (entry, text) =
             last.filter(|(entry, _)| node.is_leader() && entry.term == node.term())?;

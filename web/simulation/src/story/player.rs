@@ -62,6 +62,8 @@ pub struct Player {
     pub frames: Option<Vec<Frame>>,
     /// The index and the term of each entry that a node has committed.
     pub committed: BTreeSet<(u64, u64)>,
+    /// The first entry that each node has had at each index: its term and its data, by index and node.
+    pub first_entries: BTreeMap<(u64, u64), (u64, Vec<u8>)>,
     /// The terms that have had a leader, in that order.
     pub terms: Vec<u64>,
     /// The labels of replies that depend on their requests.
@@ -93,6 +95,7 @@ impl Player {
             commits_at_crash: BTreeMap::new(),
             frames: None,
             committed: BTreeSet::new(),
+            first_entries: BTreeMap::new(),
             terms: Vec::new(),
             replies: BTreeMap::new(),
             held: BTreeSet::new(),
@@ -148,6 +151,11 @@ impl Player {
                 .filter(|entry| entry.index <= node.commit());
             self.committed
                 .extend(committed.map(|entry| (entry.index, entry.term)));
+            for entry in node.log().iter() {
+                self.first_entries
+                    .entry((entry.index, node.id()))
+                    .or_insert_with(|| (entry.term, entry.data.to_vec()));
+            }
             for client in self.clients.values_mut() {
                 let write = client.value.map(|value| format!("x = {value}"));
                 client.was_logged |= write.is_some()

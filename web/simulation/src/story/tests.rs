@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use tabraft::wire::Address;
 
 use super::*;
+use model::Role;
 use model::lessons::story::question::Question;
 use model::lessons::story::scene::Fate;
 use model::lessons::story::{Story, parse};
@@ -36,9 +37,38 @@ fn name(address: Address) -> String {
     }
 }
 
+/// How many nodes run, how many make a majority, and which groups do. A group is a majority if the membership of any of
+/// its running nodes says so.
+fn counts(player: &Player) -> Vec<String> {
+    let ids = Vec::from_iter(player.world.hosts.keys().copied());
+    let quorum = |id: &u64| Some(player.node(*id)?.membership().quorum());
+    let mut all = vec![format!("{} of {} run", player.running().len(), ids.len())];
+    all.extend(
+        ids.iter()
+            .filter_map(quorum)
+            .map(|it| format!("majority {} of {}", it.needed(), it.voters().len())),
+    );
+    for bits in 1..1_u32 << ids.len() {
+        let group = Vec::from_iter(ids.iter().copied().filter(|id| bits >> (id - 1) & 1 == 1));
+        let mut quorums = group.iter().filter_map(quorum).peekable();
+        if quorums.peek().is_some() {
+            let is_majority = quorums.any(|it| it.is_majority(&group));
+            all.push(format!(
+                "{} {}majority",
+                Vec::from_iter(group.iter().map(u64::to_string)).join("+"),
+                if is_majority { "" } else { "no " }
+            ));
+        }
+    }
+    all
+}
+
 /// What is true after a step, and which messages were drawn during it.
 fn facts(scene: &Scene, player: &Player) -> BTreeSet<String> {
-    let (mut all, last) = (BTreeSet::new(), scene.frames.last().unwrap());
+    let (mut all, last) = (
+        BTreeSet::from_iter(counts(player)),
+        scene.frames.last().unwrap(),
+    );
     for (id, view) in (1..).zip(&last.nodes) {
         let log = view.log.iter().map(|entry| {
             format!(
@@ -84,7 +114,8 @@ fn facts(scene: &Scene, player: &Player) -> BTreeSet<String> {
         if let Some((label, _)) = &view.count {
             own.push(match player.node(id).and_then(|node| player.copies(node)) {
                 Some(copies) => format!("counts {} of {}", copies.count, copies.members),
-                None => format!("counts {label}"),
+                None if view.role == Some(Role::Candidate) => format!("counts {label}"),
+                None => label.clone(),
             });
         }
         if let Some(node) = player.node(id) {
@@ -255,6 +286,47 @@ fn each_caption_has_its_facts() {
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+/// Where a follower's entry disappears, and no other entry is drawn in its place. That would teach that followers cut
+/// their logs to the leader's length.
+fn unexplained_deletions(scene: &Scene) -> Vec<String> {
+    let pairs = scene.frames.windows(2);
+    let nodes = pairs.flat_map(|pair| pair[0].nodes.iter().zip(&pair[1].nodes));
+    let running = nodes.filter(|(_, after)| after.role.is_some() && after.snapshot.is_none());
+    running
+        .filter_map(|(before, after)| {
+            let term_at = |index| Some(after.log.iter().find(|it| it.index == index)?.term);
+            let mut entries = before.log.iter();
+            let first = entries.find(|it| term_at(it.index) != Some(it.term))?;
+            term_at(first.index).is_none().then(|| first.text.clone())
+        })
+        .collect()
+}
+
+#[test]
+fn an_entry_gives_way_only_to_a_visible_one() {
+    let stories = stories();
+    let steps = stories.iter().flat_map(|story| &story.steps);
+    let mut scripts = Vec::from_iter(steps.map(|step| (&step.caption, step.script.clone())));
+    // The reader causes a conflict in a scene that hides no-ops.
+    let step = &stories[0].steps[22];
+    let tried = Some(model::lessons::story::list("cut-1,put-1,wait,heal-1"));
+    scripts.push((
+        &step.caption,
+        Script {
+            tried,
+            ..step.script.clone()
+        },
+    ));
+    let mut faults = Vec::new();
+    for (caption, script) in scripts {
+        let (scene, _) = play(script);
+        assert_eq!(scene.error, "");
+        let deleted = unexplained_deletions(&scene);
+        faults.extend(deleted.iter().map(|entry| format!("{entry}: {caption}")));
+    }
+    assert!(faults.is_empty(), "{faults:#?}");
 }
 
 #[test]

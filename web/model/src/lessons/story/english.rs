@@ -119,6 +119,7 @@ pub const ALL: &[&str] = &[
     "{write}, not saved",
     "empty",
     "{count} of {all} have {write}",
+    "{new} replaced {old}",
     "is lost",
     "waiting…",
     "got",

@@ -62,7 +62,8 @@ pub struct NodeView {
     /// The data of the snapshot that its log begins with.
     pub snapshot: Option<String>,
     pub log: Vec<EntryView>,
-    /// How many nodes have a leader's last entry, or vote for a candidate, and whether they are enough.
+    /// How many nodes have a leader's last entry, or vote for a candidate, and whether they are enough. For a follower, which
+    /// of its entries was replaced.
     pub count: Option<(String, bool)>,
     /// Below the log.
     pub notes: Vec<String>,

@@ -87,12 +87,11 @@ fn verdict(question: Question, is_right: bool) -> impl IntoView {
 }
 
 fn emphasized(caption: &str) -> impl IntoView + use<> {
-    // No line begins with a number or an equals sign.
-    let caption = "=123456789"
-        .chars()
-        .fold(caption.replace('–', "–\u{2060}"), |text, sign| {
-            text.replace(&format!(" {sign}"), &format!("\u{a0}{sign}"))
-        });
+    // No line begins with a number or an equals sign, or in the middle of a range or a word with a hyphen.
+    let joined = caption.replace('–', "–\u{2060}").replace('-', "-\u{2060}");
+    let caption = "=123456789".chars().fold(joined, |text, sign| {
+        text.replace(&format!(" {sign}"), &format!("\u{a0}{sign}"))
+    });
     let draw = |(place, part): (usize, String)| {
         if place % 2 == 0 {
             part.into_any()
