@@ -154,7 +154,8 @@ pub static ALL: [Puzzle; NAMES.len()] = [
             "Elect node 1 again. Let it copy its old entry to node 2, but not its new no-op.",
             "Node 3's last term is still later than node 2's.",
         ],
-        lesson: "An old entry on a majority can still lose an election. An entry of the current term on top of it cannot.",
+        lesson: "A node that lacks an old entry can win and replace it, even if a majority has it. The old entry is \
+         safe once an entry of the leader's own term is on a majority too.",
     },
 ];
 

@@ -118,9 +118,10 @@ fn reception(
         }
         Some(refused) => format!("Node {id} refuses: {}.", refusal::reason(id, &refused)),
         None if sender == Role::Candidate => format!("Node {id} grants its vote."),
-        None if kept < was.log.len() => {
-            format!("Node {id} replaces its entries from {} on.", kept + 2)
-        }
+        None if kept < was.log.len() => format!(
+            "Node {id} replaces its entries from {0} on, because its entry {0} conflicts with the leader's.",
+            kept + 2
+        ),
         None if kept < is.log.len() => format!(
             "Node {id} adds {}.",
             entries_label(kept as u64 + 2, is.log.len() as u64 + 1)
