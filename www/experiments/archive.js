@@ -71,7 +71,7 @@ export const bothDisks = {
       title: "Shut out the old nodes",
       needs: [archiveWorks],
       page: "The page begins a restore. It takes two new ids, and tells the archive to refuse all older ones.",
-      why: "An old node that still runs somewhere can't answer a client any more.",
+      why: "An old node might still run somewhere. It must not acknowledge a write that the new nodes would lack.",
       look: async () => `The archive now accepts nodes ${joined((await restoreUntil("shut-out")).nodes.map(String))}.`,
     },
     {
@@ -79,7 +79,7 @@ export const bothDisks = {
       needs: [archiveWorks],
       predict: "Does the snapshot have every saved write?",
       page: "The page copies the archive's snapshot to the disks of the new nodes.",
-      why: "A snapshot has the data as of one log entry.",
+      why: "A snapshot has the data as of one log entry, so it has only the writes up to that entry.",
       look: async () => {
         const [{ index }, last] = [await restoreUntil("snapshot"), (await tabraft.archive())?.lastIndex];
         return index === last ? "Yes. A later snapshot has replaced the WAL, so the new nodes have every write." : "No. The new nodes still lack the writes after the snapshot. Those are in the WAL.";

@@ -30,7 +30,6 @@ export const fullDisk = {
       // The node fails at once if it still has something to store.
       needs: [...working({ down: (_, node) => isOutOfRoom(node) }), aLeader],
       page: "The page looks inside a follower, writes two keys, and then fills its disk.",
-      why: "It notices when it has something to store.",
       look: async (lab) => {
         const note = await chooseFollower(lab);
         const { id } = lab.node;
@@ -60,7 +59,7 @@ export const fullDisk = {
     },
     start(
       "node",
-      { ask: "Press Restart. The disk then has room again.", why: "The refused record had left its WAL intact.", terms: ["WAL"], before: showFollower },
+      { ask: "Press Restart. The disk then has room again.", why: "The refused record had left its WAL intact, so it could start. A leader sends a follower the entries that it lacks.", terms: ["WAL"], before: showFollower },
       ({ node, wrote }) => {
         showInside(node.id, 4);
         return `Node ${node.id} started, and got ${pairs([wrote])} from the leader.`;
@@ -120,7 +119,7 @@ export const damagedLog = {
       title: "Take two snapshots",
       needs: HEALTHY,
       page: "The page writes four times. A follower takes a snapshot after every second write.",
-      why: "It keeps the older one as a fallback, and the WAL since then.",
+      why: "It keeps the older snapshot, and the WAL since then, in case the newer one is damaged.",
       terms: ["WAL"],
       look: async (lab) => {
         const note = await chooseFollower(lab);
@@ -143,7 +142,7 @@ export const damagedLog = {
     },
     startFollower({ predict: "Can it start without that snapshot?" }),
     recovery(1, { title: "Load the fallback" }, ({ disk }) => `It started from the older snapshot, which ends at entry ${disk.snapshot}.`),
-    recovery(3, { title: "Apply entries", why: "A snapshot has nothing that the entries before it don't have." }, async (lab) => {
+    recovery(3, { title: "Apply entries", why: "A snapshot only holds the result of entries, so applying them again gives the same data." }, async (lab) => {
       lab.kept = await readBack(lab, lab.node.id, lab.newest);
       return `The WAL had the rest, up to entry ${lab.disk.commit}. The node had ${lab.kept.words}.`;
     }),
@@ -217,7 +216,7 @@ const CRASH_LEADER = "Click the leader, then press Crash.";
 export const twoNodes = {
   id: "two-nodes",
   title: "Two nodes, one store",
-  about: "Two ordinary servers stop when one fails. These two share the browser's storage, which helps. This uses production rules.",
+  about: "Two nodes commit nothing while one is down. It helps if a tab restarts that node at once. This uses production rules.",
   nodes: 2,
   settings: PRODUCTION,
   real: true,
@@ -227,7 +226,7 @@ export const twoNodes = {
       {
         title: "Turn automatic restarts off",
         ask: "In Settings, set “Restart crashed nodes” to “Never”.",
-        why: "A crashed node now stays down.",
+        why: "Otherwise, a tab would restart the crashed node before you could see the writes stop.",
       },
     ),
     crashLeader(
@@ -251,7 +250,7 @@ export const twoNodes = {
       {
         title: "Turn automatic restarts on",
         ask: "In Settings, set “Restart crashed nodes” to “In clusters of 2”.",
-        why: "A tab now restarts a crashed node from its disk.",
+        why: "With this setting, a tab restarts a crashed node, so the majority returns without your help.",
       },
     ),
     put("two"),
@@ -262,7 +261,7 @@ export const twoNodes = {
         needs: [settingsAre({ revive: "auto" })],
         predict: "Will writes stop again?",
         ask: `${CRASH_LEADER} The page then writes a key.`,
-        why: "A tab restarted the node at once. An automatic restart isn't part of Raft: it needs storage that the nodes share.",
+        why: "A tab restarted the node from its disk at once, so the majority was back. A server can restart like that too. It needs shared storage only to restart on another machine.",
       },
       async (lab) => {
         lab.took = await lab.writes("experiment/after");
@@ -276,7 +275,7 @@ export const twoNodes = {
   outcome: ({ alone, next, revived, took, kept }) => [
     { theory: "One of two nodes is not a majority.", seen: `With one node, a write ${ending(alone)}.`, holds: alone !== "acknowledged" },
     {
-      theory: "Writes go on if a tab restarts dead nodes from shared storage.",
+      theory: "Writes go on if a tab restarts crashed nodes from their disks.",
       seen: `The write after the crash took ${ms(took)}.`,
       holds: revived.epoch > next.epoch,
     },

@@ -34,7 +34,7 @@ export const firstElection = {
       needs: ANY_STOPPED,
       ask: "Click each node, then press “Shut down”.",
       at: (_, status) => buttons("stop", runningOf(status)),
-      why: "They keep their data on disk.",
+      why: "No election starts while a leader runs, so this lesson begins without one. Nothing is lost, because the logs are on disk.",
       act: async (lab) => {
         for (const { id } of runningOf(await lab.status())) await tabraft.stop(id);
       },
@@ -78,7 +78,7 @@ export const firstElection = {
       needs: ANY_STOPPED,
       ask: "Restart more nodes, until a majority runs.",
       at: (_, status) => buttons(...(runningOf(status).length < status.quorum ? ["start", idleOf(status)] : ["map-node", runningOf(status)])),
-      why: "A candidate starts a new term and asks for votes. Each node votes once per term.",
+      why: "Enough nodes ran to give a candidate a majority. Each node votes once per term, so no other could win that term.",
       terms: ["candidate", "term"],
       act: async (lab) => {
         const status = await lab.status();
@@ -300,8 +300,8 @@ export const staleLeader = {
       {
         predict: "Will the old leader keep the write that it couldn't commit?",
         why: ({ isLeft }) =>
-          "It heard of the later term, and copied the new leader's log." +
-          (isLeft ? " That replaced its uncommitted entries, which were never acknowledged." : ""),
+          "It heard of a later term, so it followed the new leader." +
+          (isLeft ? " Its uncommitted entries conflicted with that leader's at the same indexes, so it replaced them." : ""),
         terms: ["term"],
       },
       async (lab, status) => {
@@ -371,7 +371,7 @@ export const pausedLeader = {
       predict: "Will the old leader return the old value?",
       ask: "Click the sleeping node, then press Resume. The page then asks it for the key.",
       at: ({ old: { id } }) => `resume-${id}`,
-      why: "Before a linearizable read, a majority must confirm who leads.",
+      why: "Before a linearizable read, a majority must confirm who leads. So the old leader couldn't answer from its old data.",
       terms: ["linearizable"],
       // Asked at the same moment, before it can have heard from the others.
       act: async (lab) => {

@@ -248,7 +248,7 @@ export const outcome = ({ state, figures }) => {
   };
   const waits = medianWaitMs === null ? "" : ` The median downtime was ${ms(medianWaitMs)}, and the longest measured one ${ms(longestWaitMs)}.`;
   const goesOn = {
-    theory: "Writes go on if a tab restarts crashed nodes from shared storage.",
+    theory: "Writes go on if a tab restarts crashed nodes from their disks.",
     seen: state.problem ? `The run ended while it waited for the cluster: “${state.problem}”` : `They went on after ${counted(deaths.length, "crash")}.${waits}`,
     holds: !state.problem,
   };

@@ -88,8 +88,7 @@ export const figure8 = {
       title: "(b) Elect a rival",
       page: "The other three nodes elect a leader. The page crashes it before its first entry reaches another node.",
       at: ({ others, index }) => `${buttons("map-node", others.map((id) => ({ id })))} entry-${index}`,
-      why: ({ index, term, rivalTerm }) =>
-        `There were two different entries ${index}: one from term ${term}, and one from term ${rivalTerm}. Neither was committed.`,
+      why: ({ index, term }) => `Its voters lacked entry ${index} of term ${term} too, so it could win, and put another entry in that place of its log.`,
       terms: ["log"],
       look: async (lab) => {
         await arrange(lab, () => slowly(lab, lab.others));
@@ -146,7 +145,7 @@ export const figure8 = {
       title: "(d) Replace the entry",
       page: "The page crashes this leader and cuts off its first follower. Then it restarts the leader from (b).",
       at: ({ rival, third, index }) => `log-${rival} log-${third} entry-${index}`,
-      why: ({ last }) => `Node ${last.id} could win because its log ended in a later term.`,
+      why: ({ last }) => `Node ${last.id} could win because its log ended in a later term. When two entries conflict, the leader's stays.`,
       terms: ["term"],
       look: async (lab) => {
         await arrange(lab, () => tabraft.crash(lab.back));
@@ -165,7 +164,7 @@ export const figure8 = {
       needs: working({ cut: () => true, down: (_, { state }) => state === "stopped" }),
       ask: "Press Heal on the map. Click the crashed node, then press Restart.",
       at: ({ index }, { nodes }) => `heal entry-${index} ${buttons("start", nodes.filter(({ state }) => state !== "running"))}`,
-      why: "The leader committed an entry of its own term, and with it all entries before.",
+      why: "The leader's entry replaced the conflicting one on every node. It was committed together with a later entry of the leader's own term.",
       act: (lab) => restore(lab),
       seen: async (lab, status) => {
         const nodes = membersOf(status);

@@ -128,7 +128,7 @@ export const sameId = {
         return `No. Node ${lab.id} stopped itself.`;
       },
     },
-    start("node", { ...START, why: "Each new host first raises the epoch, a counter in the node's database.", terms: ["epoch"] }, (lab, node) => {
+    start("node", { ...START, why: "Each new host first raises the epoch, a counter in the node's database, so that no older host can write there.", terms: ["epoch"] }, (lab, node) => {
       lab.next = node.epoch;
       lab.failing = undefined;
       return `Node ${lab.id} ran again. Its epoch went from ${lab.epoch} to ${node.epoch}.`;

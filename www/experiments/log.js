@@ -20,7 +20,7 @@ export const aWrite = {
       ask: "Press Write.",
       at: "put",
       entry: ({ index }) => index,
-      why: "The leader adds each write to its log, and sends it to the others.",
+      why: "The leader gives each write a place in its log, so that all nodes apply the writes in the same order.",
       terms: ["log"],
       before: async (lab) => {
         lab.from = await logEnd(lab);

@@ -37,7 +37,7 @@ export const members = {
       needs: [...CHANGING, nobodyLeaves],
       ask: "Add a node, and watch its log.",
       button: "Add a node",
-      why: "It first copied the data as a learner, which has no vote. Then it became a voter.",
+      why: "A learner has no vote, so no write waits while it copies the data. Adding one voter needs no joint consensus, because every old majority shares a node with every new one.",
       terms: ["learner"],
       before: async (lab) => {
         lab.voters = (await lab.leader()).voters;
@@ -54,7 +54,7 @@ export const members = {
         lab.joined = leader.voters.find((id) => !lab.voters.includes(id));
         lab.most = leader.voters.length;
         lab.needed = status.quorum;
-        return lab.joined && `Node ${lab.joined} joined. A majority was then ${lab.needed} of ${lab.most} nodes.`;
+        return lab.joined && `Node ${lab.joined} joined as a learner, and then became a voter. A majority was then ${lab.needed} of ${lab.most} nodes.`;
       },
       wait: (_, status) => {
         const [learner] = leaderOf(status)?.learners ?? [];
@@ -85,7 +85,7 @@ export const members = {
       predict: "Can the cluster go on without its leader?",
       ask: "Click the leader, open “Remove or replace it”, and remove it from the cluster.",
       at: (_, { leader: id }) => `remove-${id} confirm-remove-${id}`,
-      why: "The other nodes are a majority, so they elected one of their own. The removal is an entry in the log, committed like a write.",
+      why: "The leader first handed over to another node, so nobody waited for an election timeout. The new leader then committed the removal as an entry in the log.",
       terms: ["log"],
       before: async (lab) => {
         lab.old = await lab.leader();
@@ -109,7 +109,7 @@ export const members = {
     },
     put("left", {
       title: "Write again",
-      why: "A majority of the remaining nodes has stored it.",
+      why: "The removed node no longer counts, so a majority of the remaining nodes was enough to commit the write.",
     }),
   ],
   outcome: (lab) => [
@@ -160,7 +160,7 @@ export const lostQuorum = {
       needs: HEALTHY,
       page: "The page saves the data as a file, like the button Save snapshot.",
       at: "recent-keys",
-      why: "A snapshot has all keys as of one log entry.",
+      why: "A snapshot copies all keys as of one log entry, so that a new cluster can start from it.",
       terms: ["snapshot"],
       look: async (lab) => {
         const status = await lab.settled();
@@ -193,7 +193,7 @@ export const lostQuorum = {
         toWipe(lab, status)
           .map(({ id }) => `wipe-${id} confirm-wipe-${id}`)
           .join(" "),
-      why: "The wiped nodes have lost their logs and their votes.",
+      why: "A stopped node has its log and its vote only on its disk, so the wiped nodes lost both.",
       terms: ["vote"],
       act: async (lab) => {
         for (const { id, state } of toWipe(lab, await lab.status())) {
@@ -241,7 +241,7 @@ export const lostQuorum = {
       needs: [],
       page: "The page makes a new cluster from its file, like the button Restore.",
       at: "recent-keys",
-      why: "All later writes are lost, so only a person can decide this.",
+      why: "It got only what the file had. A restore loses all later writes, so only a person may decide on it.",
       look: async (lab) => {
         const name = `restored-${Date.now().toString(36)}`;
         lab.made = await tabraft.restore(lab.file, { cluster: name });

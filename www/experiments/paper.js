@@ -55,7 +55,7 @@ export const figure7 = scripted("1114455666-111445566-1114-11144556666-111445566
       move: (script) => script.exchange([1, 2, 3, 4, 5, 6, 7]),
       result: (status) => `${answer(logOf(status, 5).includes("7"))} In the end, ${holdersOf(status, logOf(status, 1)).length} nodes had the leader's log.`,
       entry: () => 11,
-      why: "Node 5 matched at index 10, and deleted what conflicted with entry 11. For nodes 2, 3, 6 and 7, the leader had to go further back.",
+      why: "Node 5's entry 11 conflicted with the leader's no-op, so it deleted that entry and the next. For nodes 2, 3, 6 and 7, the leader had to go further back.",
     },
   ],
   outcome: ({ after: [long, won, repaired] }) => [
@@ -130,7 +130,7 @@ export const figure8 = scripted("1-1-1-1-1", {
       },
       result: (status) => `${holdersOf(status, "12").length ? "No." : "Yes. Entry 2 of term 2 was gone."} ${secondEntry(status, 3)}`,
       entry: () => 2,
-      why: "S5's last entry was of term 3, so S2, S3 and S4 voted for it. Entry 3 is its new no-op, which the figure leaves out.",
+      why: "S5's last entry was of term 3, so S2, S3 and S4 voted for it. Its entry 2 then replaced the conflicting one. Entry 3 is its new no-op, which the figure leaves out.",
     },
     {
       title: "(e) The other ending",
@@ -144,7 +144,7 @@ export const figure8 = scripted("1-1-1-1-1", {
       },
       result: election(5),
       entry: () => 3,
-      why: "Entry 3 was of S1's own term, and on a majority. That committed it, and with it entry 2.",
+      why: "S2 and S3 refused, because entry 3 made their logs newer. That entry was of S1's own term and on a majority, which committed entry 2 too.",
     },
   ],
   outcome: ({ after: [, , c, d, e] }) => [
@@ -172,7 +172,7 @@ export const splitVote = scripted("1-1-1-1-1", {
         await script.timeOut(5);
       },
       result: (status) => `Both were candidates in term ${nodeOf(status, 2).term}.`,
-      why: "Each has voted for itself, and its RequestVotes are on their way.",
+      why: "Each timed out before the other's RequestVote arrived, so both started the same term.",
     },
     {
       title: "Count the votes",

@@ -87,7 +87,7 @@ export const compaction = {
       needs: [diskUntouched, ...HEALTHY, noSlowWrite, follows],
       page: "The page writes once more. Then it slows this disk down to one write a minute, and writes again.",
       at: "records",
-      why: "A node acknowledges an entry only when its WAL has it. The other nodes were a majority.",
+      why: "A node acknowledges an entry only when its WAL has it. The write didn't wait for this slow disk, because the other nodes were a majority.",
       terms: ["WAL"],
       before: showFollower,
       look: async (lab) => {
@@ -116,7 +116,7 @@ export const compaction = {
     }),
     recovery(
       2,
-      { title: "Read the WAL", why: "The WAL has what came after the snapshot. Its term and vote keep the node from voting twice.", terms: ["WAL"] },
+      { title: "Read the WAL", why: "The WAL has the entries after the snapshot, but some may be uncommitted, so applying them is a separate step. Its term and vote keep the node from voting twice.", terms: ["WAL"] },
       ({ y }) => `${pairs([y])} was back in the log, but not yet in the data.`,
     ),
     recovery(
@@ -171,7 +171,7 @@ export const farBehind = {
       needs: [notRestarted("node", 0), ...MAY_BE_DOWN],
       predict: "Will the leader keep everything that the follower misses?",
       page: "This is the leader. The page writes four times, and has the running nodes take a snapshot.",
-      why: `After a snapshot, it keeps only the last entries for slow followers: here, ${SHORT_LOG.catchupEntries}.`,
+      why: `Otherwise, one absent follower could make the log fill the disk. So after a snapshot, the leader keeps only its last ${SHORT_LOG.catchupEntries} entries for slow followers.`,
       terms: ["snapshot"],
       before: async (lab) => showInside((await lab.leader()).id),
       look: async (lab) => {
@@ -193,7 +193,7 @@ export const farBehind = {
       { title: "Before: its own data", why: "That was all it had stored before the crash." },
       ({ disk }) => `From its own disk, it got the old values, and a log up to entry ${disk.lastIndex}.`,
     ),
-    recovery(4, { title: "After: the leader's snapshot", why: "A snapshot has the result of all entries up to its index.", terms: ["snapshot"] }, async (lab) => {
+    recovery(4, { title: "After: the leader's snapshot", why: "The leader had deleted the missing entries, so it sent their result: its snapshot.", terms: ["snapshot"] }, async (lab) => {
       await lab.until("it has installed no snapshot", () => hasInstalled(lab));
       lab.kept = await readBack(lab, lab.node.id, lab.newer);
       return `The leader's snapshot replaced its log and its data. It then had ${lab.kept.words}.`;

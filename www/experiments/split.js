@@ -117,7 +117,7 @@ export const splitVote = {
       ...heal(
         {
           predict: "Will the next leader lead in a new term?",
-          why: "Each election starts a new term.",
+          why: "A node votes only once per term, so each election needs a new one.",
         },
         async (lab, status) => {
           const leader = leaderOf(status);

@@ -61,7 +61,7 @@ const spread = {
   button: "Open a tab",
   goesOn: true,
   at: ({ moving }) => (moving ? `map-node-${moving}` : ""),
-  why: "Each tab is like a server: it can fail alone.",
+  why: "Nodes that share a tab crash together. In its own tab, each can fail alone, like a server.",
   before: async (lab) => {
     lab.led = opening = undefined;
     lab.moving = nextToMove(lab, await lab.status());
@@ -115,7 +115,7 @@ const close = {
   needs: [...TABS_MAY_END, ownTabs],
   ask: "Press × on the leader's tab, or close it in your browser.",
   at: (lab, status) => (closed(lab, status) ? "" : `close-tab-${status.leader}`),
-  why: ({ next }) => `A majority had your write, and elected a leader that has it. In the logs, t${next.term} marks its term.`,
+  why: ({ next }) => `A majority had your write, so only a node that has it could win. In the logs, t${next.term} marks the winner's term.`,
   terms: ["majority"],
   before: async (lab) => {
     const { id, term } = await lab.leader();
@@ -173,7 +173,7 @@ export const closeTab = {
   // So that no other tab restarts the closed one's node.
   settings: { revive: "manual" },
   steps: [
-    put("first", { why: "The leader copied your write to the other nodes. Narrow entries are the cluster's own notes." }),
+    put("first", { why: "The leader copies each write into every node's log, so that it survives a crash. Narrow entries are the cluster's own notes." }),
     spread,
     close,
     {
