@@ -5,6 +5,7 @@ mod render;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
@@ -15,12 +16,11 @@ use self::render::{Renderer, escape};
 
 pub(crate) const FOLDER: &str = "manual/";
 const TEMPLATE: &str = include_str!("page.html");
-/// Chapters of released builds that are now part of another chapter, with their new places. Bookmarks and links still name them.
-const MOVED: [(&str, &str); 3] = [
-    ("archive", "two-nodes.html#the-archive"),
-    ("endurance", "two-nodes.html#the-endurance-run"),
-    ("puzzles", "course.html#puzzles"),
-];
+/// The sections of released builds that have moved or were renamed. Bookmarks and links still name them.
+/// Each line has the old and the new place, both as `chapter#anchor`.
+const MOVED: &str = include_str!("moved.txt");
+/// The name of the page with all chapters.
+const ALL: &str = "all";
 
 /// Adds the manual of `project` to the `build`. Links to source files lead to `repository`, or else become text.
 pub fn write(project: &Path, build: &Path, repository: Option<&str>) -> Result<()> {
@@ -34,6 +34,7 @@ pub fn write(project: &Path, build: &Path, repository: Option<&str>) -> Result<(
     let write_page = |name: &str, title: &str, content: &str| {
         let page = TEMPLATE
             .replace("{title}", &escape(title))
+            .replace("{moved}", &new_urls(name))
             .replace("{chapters}", &navigation(&chapters, name))
             .replace("{content}", content);
         fs::write(folder.join(format!("{name}.html")), page)
@@ -56,18 +57,45 @@ pub fn write(project: &Path, build: &Path, repository: Option<&str>) -> Result<(
         write_page(&chapter.name, &chapter.title, &render(false)?)?;
         all += &render(true)?;
     }
-    for (name, target) in MOVED {
-        fs::write(folder.join(format!("{name}.html")), redirect(target))?;
+    let mut written = BTreeSet::from_iter(chapters.iter().map(|chapter| chapter.name.as_str()));
+    for ((name, _), (chapter, anchor)) in moves() {
+        // The first section of a chapter that is gone stands for the whole chapter.
+        if written.insert(name) {
+            let page = redirect(name, &format!("{chapter}.html#{anchor}"));
+            fs::write(folder.join(format!("{name}.html")), page)?;
+        }
     }
-    Ok(write_page("all", "All chapters", &all)?)
+    Ok(write_page(ALL, "All chapters", &all)?)
 }
 
-/// A page that leads to `target`. A static server can't be told to redirect.
-fn redirect(target: &str) -> String {
+/// A chapter's name and an anchor.
+type Section = (&'static str, &'static str);
+
+/// The old and the new place of each section in [`MOVED`].
+fn moves() -> impl Iterator<Item = (Section, Section)> {
+    MOVED.lines().filter_map(|line| {
+        let (old, new) = line.split_once(' ')?;
+        old.split_once('#').zip(new.split_once('#'))
+    })
+}
+
+/// A JavaScript object with the new URL for each old fragment of a page. A server never sees the fragment, so it can't redirect.
+fn new_urls(page: &str) -> String {
+    let fields = moves().filter_map(|((name, old), (chapter, new))| match page {
+        ALL => Some(format!("\"#{name}.{old}\": \"{ALL}.html#{chapter}.{new}\"")),
+        _ => (name == page).then(|| format!("\"#{old}\": \"{chapter}.html#{new}\"")),
+    });
+    format!("{{{}}}", Vec::from_iter(fields).join(", "))
+}
+
+/// The page of a chapter that is gone. It leads to the section that its URL names, or else to `target`.
+fn redirect(name: &str, target: &str) -> String {
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\" />\n\
-         <meta http-equiv=\"refresh\" content=\"0; url={target}\" />\n<title>tabraft manual</title>\n\
-         <p>This chapter is now <a href=\"{target}\">part of another chapter</a>.</p>\n</html>\n"
+         <script>location.replace({}[location.hash] ?? \"{target}\")</script>\n\
+         <noscript><meta http-equiv=\"refresh\" content=\"0; url={target}\" /></noscript>\n<title>tabraft manual</title>\n\
+         <p>This chapter is now <a href=\"{target}\">part of another chapter</a>.</p>\n</html>\n",
+        new_urls(name)
     )
 }
 
