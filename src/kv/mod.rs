@@ -11,6 +11,7 @@
 
 pub mod command;
 mod last_written;
+mod no_effect;
 pub mod session;
 pub mod store;
 pub mod tally;

@@ -9,6 +9,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::command::{Command, Op, Outcome, Refusal};
 use super::last_written::LastWritten;
+use super::no_effect::NoEffect;
 use super::session::{Admission, Sessions, WriteState};
 use crate::planted::{self, Bug};
 
@@ -34,6 +35,7 @@ pub struct Store {
     /// commands, or the same ones in a different order, even if their pairs are equal.
     history_digest: u64,
     last_written: LastWritten,
+    no_effect: NoEffect,
 }
 
 /// The state machine as stored in a snapshot.
@@ -57,7 +59,7 @@ impl Store {
             term,
             outcome,
         };
-        match Command::decode(data) {
+        let result = match Command::decode(data) {
             None => applied(Refusal::Malformed.into()),
             Some(Command::Open) => {
                 self.sessions.open(index);
@@ -83,7 +85,23 @@ impl Store {
                     result
                 }
             },
+        };
+        // A retry has the index of its first attempt.
+        if result.index != index
+            || matches!(
+                result.outcome,
+                Outcome::Swapped(false) | Outcome::Refused(_)
+            )
+        {
+            self.no_effect.add(index);
         }
+        result
+    }
+
+    /// Whether the entry at this index is known to have been a compare-and-swap that didn't match, a retry, or a refused write.
+    /// A store remembers only the last 1,024 of those, and none from before its snapshot.
+    pub fn had_no_effect(&self, index: u64) -> bool {
+        self.no_effect.has(index)
     }
 
     fn write(&mut self, op: Op) -> Outcome {
@@ -222,6 +240,7 @@ impl Store {
     pub fn without_sessions(&self) -> Self {
         Self {
             sessions: Sessions::default(),
+            no_effect: NoEffect::default(),
             ..self.clone()
         }
     }
@@ -248,6 +267,32 @@ fn hash(key: &str, value: &[u8]) -> u64 {
 mod tests {
     use super::super::KEY_BYTES_MAX;
     use super::*;
+
+    #[test]
+    fn only_swaps_that_changed_nothing_had_no_effect() {
+        let mut store = Store::default();
+        store.apply(2, 1, &Command::Open.encode());
+        // An unknown session, a success, its retry, and a swap that finds the key.
+        for (index, (session, seq)) in (3..).zip([(9, 1), (2, 1), (2, 1), (2, 2)]) {
+            let op = Op::Cas {
+                key: "n".to_owned(),
+                expected: None,
+                value: "1".into(),
+            };
+            let command = Command::Write {
+                session,
+                seq,
+                answered_below: 1,
+                op,
+            };
+            store.apply(index, 1, &command.encode());
+        }
+        assert_eq!(
+            Vec::from_iter((1..9).filter(|index| store.had_no_effect(*index))),
+            [3, 5, 6]
+        );
+        assert_eq!(Store::restore(store.image()), Some(store));
+    }
 
     /// A store with one session, and the index of the next entry.
     struct Log {

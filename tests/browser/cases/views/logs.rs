@@ -336,3 +336,25 @@ async fn newest(tab: &Tab) -> Result<u64> {
 fn grouped(index: u64) -> String {
     format!("{},{:03}", index / 1_000, index % 1_000)
 }
+
+/// A compare-and-swap that changed nothing is marked, and one that succeeded isn't. A node also knows this after a restart.
+pub async fn logs_mark_a_swap_that_changed_nothing(case: &Case) -> Result<()> {
+    let marks = "[...the('log-1').querySelectorAll('b')].map((it) => it.title).filter((title) => title.includes('61'))
+        .filter((title) => !title.includes('retry')).map((title) => title.includes('no change')).join() === 'false,true,false'";
+    for engine in ["&engine=sim", ""] {
+        let tab = case.open_healthy(3, engine).await?;
+        for is_reset in [true, false, true] {
+            if is_reset {
+                tab.put("n", "60").await?;
+            }
+            tab.call("cas", json!(["n", "60", "61"])).await?;
+        }
+        tab.until(marks).await?;
+        if engine.is_empty() {
+            tab.reload().await?;
+            tab.until(marks).await?;
+        }
+        tab.close().await?;
+    }
+    Ok(())
+}

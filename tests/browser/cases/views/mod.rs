@@ -30,6 +30,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, log_entry::entry_of_the_log),
     entry!(CHROMIUM of ALL, replica_differences::replicas_differ),
     entry!(CHROMIUM of BOTH, logs::logs_scroll),
+    entry!(CHROMIUM, logs::logs_mark_a_swap_that_changed_nothing),
     entry!(CHROMIUM, controls::from_the_page),
     entry!(CHROMIUM, controls::further_settings_come_into_view),
     entry!(CHROMIUM, controls::switches_show_the_value_in_force).quick(),

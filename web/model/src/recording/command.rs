@@ -52,7 +52,8 @@ pub enum Command {
     /// Enters or leaves a joint configuration.
     ChangeMembers,
     Unknown,
-    /// Only its text is known, as in another program's run.
+    /// Only its text is known, as in another program's run. An entry that cancels a write and a compare-and-swap that has
+    /// changed nothing are texts too, so that saved recordings need no further variants.
     Text(String),
 }
 
@@ -109,14 +110,19 @@ impl Write {
             Self::Put(value) => format!("{key} = {}", show(value)),
             Self::Delete => format!("delete {key}"),
             Self::Cas { expected, value } => {
-                let expected = match expected.as_deref() {
-                    None => "absent".to_owned(),
-                    Some("") => "empty".to_owned(),
-                    Some(value) => show(value),
-                };
+                let expected = expectation(expected.as_deref(), show);
                 format!("{key} = {} if {expected}", show(value))
             }
         }
+    }
+}
+
+/// What a compare-and-swap expects, in a word. A value passes through `show`.
+pub fn expectation(expected: Option<&str>, show: fn(&str) -> String) -> String {
+    match expected {
+        None => "absent".to_owned(),
+        Some("") => "empty".to_owned(),
+        Some(value) => show(value),
     }
 }
 

@@ -7,7 +7,9 @@ use tabraft::wire::MemberChange;
 
 use crate::EntryAt;
 use crate::outcome::is_give_up;
-use crate::recording::command::{Command, CommandAt, Skipped, Write, brief_key, brief_text};
+use crate::recording::command::{
+    Command, CommandAt, Skipped, Write, brief_key, brief_text, expectation,
+};
 use crate::worker::effect::skipped;
 use crate::worker::steps::Steps;
 
@@ -23,6 +25,8 @@ pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
     let (kind, term, bytes, mut text) = words(slot);
     if skipped == Some(Skipped::Late) {
         text += ". It has no effect: its client had stopped waiting and sent a later write";
+    } else if kind == "cas" && skipped.is_none() && node.store().had_no_effect(index) {
+        text += ". It has changed nothing";
     }
     EntryAt {
         node: node.id(),
@@ -42,7 +46,18 @@ pub fn told(node: &Node, steps: &Steps, index: u64) -> EntryAt {
 pub fn commands(node: &Node, first: u64, last: u64) -> Vec<CommandAt> {
     let command = |index| match node.slot(index) {
         Slot::Entry { term, content, .. } => {
-            Some((index, term, brief(&content, skipped(node, index))))
+            let command = match brief(&content, skipped(node, index)) {
+                Command::Write {
+                    key,
+                    write: Write::Cas { expected, value },
+                    skipped: None,
+                } if node.store().had_no_effect(index) => {
+                    let expected = expectation(expected.as_deref(), str::to_owned);
+                    Command::Text(format!("no change: {key}: {expected} → {value}"))
+                }
+                other => other,
+            };
+            Some((index, term, command))
         }
         _ => None,
     };

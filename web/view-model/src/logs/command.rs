@@ -3,7 +3,7 @@
 //! They differ from the command's `Display`, which scripts get from `tabraft.readDisk` and which therefore stays as it is.
 
 use crate::text::invisible;
-use model::recording::command::{Command, Skipped, Write};
+use model::recording::command::{Command, Skipped, Write, expectation};
 use model::worker::inside::Entry;
 
 const RETRY: &str = "retry: ";
@@ -81,14 +81,6 @@ fn write_text(key: &str, write: &Write, show: fn(&str) -> String) -> (String, St
             let expected = expectation(expected.as_deref(), show);
             (format!("{key}: {expected}"), format!(" → {}", show(value)))
         }
-    }
-}
-
-fn expectation(expected: Option<&str>, show: fn(&str) -> String) -> String {
-    match expected {
-        None => "absent".to_owned(),
-        Some("") => "empty".to_owned(),
-        Some(value) => show(value),
     }
 }
 

@@ -30,11 +30,19 @@ pub fn follow(client: Client, live: Live) {
         else {
             return;
         };
+        let applied = live
+            .status
+            .read_untracked()
+            .node(id)
+            .map_or(0, |node| node.applied);
         is_asking.set_value(true);
         spawn_local(async move {
             // If the node doesn't answer, the cells show only their terms for now.
             if let Ok(commands) = control.nodes.commands(id, first, last).await {
-                live.history.write_value().commands.add(commands);
+                live.history
+                    .write_value()
+                    .commands
+                    .add_answer(commands, applied);
                 live.redraw();
             }
             is_asking.set_value(false);
