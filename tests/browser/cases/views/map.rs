@@ -335,3 +335,58 @@ pub async fn nothing_is_covered(case: &Case) -> Result<()> {
     }
     Ok(())
 }
+
+/// Nothing is drawn over the badge of a disk's fault, such as the border of the node that is inspected.
+pub async fn badges_are_on_top(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.call("disk", json!([2, { "delayMs": 5 }])).await?;
+    tab.until("the('map-fault-2')").await?;
+    tab.press("inside-2").await?;
+    // The browser finds the topmost element only among those that take clicks.
+    let is_on_top = "((badge) => {
+        badge.style.pointerEvents = document.querySelector('.node-buttons > .open').style.pointerEvents = 'auto';
+        const { left, top, width } = badge.getBoundingClientRect();
+        return [0.3, 0.5, 0.7].every((part) => document.elementFromPoint(left + width * part, top + 1) === badge);
+    })(the('map-fault-2'))";
+    for screen in [Screen::new(1280, 800, false), Screen::new(390, 664, false)] {
+        tab.on_screen(screen).await?;
+        tab.until(&format!(
+            "document.querySelector('.in-row .node-buttons > .open') && {FITS} && {is_on_top}"
+        ))
+        .await?;
+    }
+    Ok(())
+}
+
+/// Whether the map has been drawn anew for its size.
+const FITS: &str = "document.querySelector('.ring svg').viewBox.baseVal.width === document.querySelector('.stage').clientWidth";
+
+/// On a phone, a long notice below the map covers neither the nodes nor the logs, whatever else is open.
+pub async fn notice_covers_no_node(case: &Case) -> Result<()> {
+    let is_clear = "((notice) => notice.height > 0
+        && [...document.querySelectorAll('.labels > div')].every((card) => card.getBoundingClientRect().bottom <= notice.top)
+        && notice.bottom <= document.querySelector('.map').getBoundingClientRect().bottom + 1
+        && [...document.querySelectorAll('.lab > :is(.logs, .inside, .column)')]
+            .every((below) => !below.offsetHeight || notice.bottom <= below.getBoundingClientRect().top + 1)
+    )(the('map-told').getBoundingClientRect())";
+    for (cluster, query) in [
+        ("lesson", "&experiment=a-write"),
+        ("archive", "&archive=on"),
+        ("inside", ""),
+    ] {
+        let tab = case
+            .open(cluster, &format!("&nodes=3&revive=all{query}"))
+            .await?;
+        tab.healthy(3).await?;
+        tab.on_screen(Screen::new(390, 664, false)).await?;
+        tab.until(FITS).await?;
+        if cluster == "inside" {
+            tab.press("inside-2").await?;
+        }
+        // The notice says that the node was restarted automatically.
+        tab.call("crash", json!([2])).await?;
+        tab.until(is_clear).await?;
+        tab.close().await?;
+    }
+    Ok(())
+}

@@ -52,6 +52,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, cards::cards_open_the_inside),
     entry!(CHROMIUM, cards::a_damaged_log_is_not_drawn),
     entry!(CHROMIUM, map::nothing_is_covered),
+    entry!(CHROMIUM, map::badges_are_on_top).quick(),
+    entry!(CHROMIUM, map::notice_covers_no_node),
     entry!(CHROMIUM of BOTH, map::picture_of_the_screen),
     entry!(CHROMIUM, map::replay_of_an_election),
     entry!(CHROMIUM of BOTH, map::votes_and_tabs_on_the_map),
