@@ -6,7 +6,7 @@ import {
 import { addVoter, crashLeader, ending, hasHad, lastEvent, list, put, settings, start } from "./hands.js";
 import { showInside } from "./inside.js";
 import { nothingLost, readKey } from "./keys.js";
-import { Astray, caughtUp, hasEnded, leaderOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
+import { Astray, caughtUp, client, hasEnded, leaderOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
 import { HEALTHY, PRODUCTION, aLeader, diskEvent, ended, notRestarted, settingsAre, working } from "./needs.js";
 import { pairs, readBack, write } from "./writes.js";
 
@@ -239,7 +239,7 @@ export const twoNodes = {
         terms: ["majority"],
       },
       async (lab) => {
-        lab.alone = await lab.refusal(tabraft.put("experiment/two", "alone", { timeoutMs: 1_500 }));
+        lab.alone = await lab.refusal(client.put("experiment/two", "alone", { timeoutMs: 1_500 }));
         return `${lab.alone === "acknowledged" ? "Yes" : "No"}. Node ${lab.old.id} crashed, and a write ${ending(lab.alone)}.`;
       },
     ),

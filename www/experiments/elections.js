@@ -2,7 +2,7 @@
 
 import { buttons, crashLeader, ending, hasHad, heal, lastEvent, list, put, runs, start, votersOf } from "./hands.js";
 import { nothingLost, putsOf, quoted, readKey, shortened } from "./keys.js";
-import { Astray, caughtUp, isCutOff, leaderOf, membersOf, ms, nodeOf, restore, termAt } from "./lab.js";
+import { Astray, caughtUp, client, isCutOff, leaderOf, membersOf, ms, nodeOf, restore, termAt } from "./lab.js";
 import { ended, leadsUntil, notRestarted, working } from "./needs.js";
 
 const CUT_OFF_MS = 700;
@@ -254,7 +254,7 @@ export const staleLeader = {
         lab.isCutOff = await isCutOff(id, status);
         if (!lab.isCutOff) return;
         // At once, before check quorum makes it step down.
-        lab.asked ??= lab.refusal(tabraft.put(lab.first.key, "alone", { node: id, timeoutMs: CUT_OFF_MS }));
+        lab.asked ??= lab.refusal(client.put(lab.first.key, "alone", { node: id, timeoutMs: CUT_OFF_MS }));
         lab.next = status.nodes.find((it) => it.role === "leader" && it.id !== id && it.term > term);
         if (!lab.next) return;
         lab.write = await lab.asked;
@@ -290,8 +290,8 @@ export const staleLeader = {
       terms: ["linearizable", "stale"],
       look: async (lab) => {
         const alone = { node: lab.old.id, timeoutMs: CUT_OFF_MS };
-        lab.read = await lab.refusal(tabraft.get(lab.first.key, alone));
-        lab.stale = await tabraft.get(lab.first.key, { node: lab.old.id, consistency: "stale" });
+        lab.read = await lab.refusal(client.get(lab.first.key, alone));
+        lab.stale = await client.get(lab.first.key, { node: lab.old.id, consistency: "stale" });
         const isNew = lab.read === "acknowledged" || lab.stale === lab.later.value;
         return `${isNew ? "Yes" : "No"}. The linearizable read ${ending(lab.read)}. The stale read returned ${quoted(lab.stale)}.`;
       },

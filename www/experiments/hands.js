@@ -4,7 +4,7 @@
 // `texts` are a step's own fields: `title`, `why` and so on, as lab.js describes them. They replace the usual ones.
 
 import { putsOf, quoted } from "./keys.js";
-import { Astray, EVERY_MS, caughtUp, hasEnded, nodeOf, orBack, sleep } from "./lab.js";
+import { Astray, EVERY_MS, caughtUp, client, hasEnded, nodeOf, orBack, sleep } from "./lab.js";
 import { HEALTHY, ended, leadsUntil, working, wrongSettings } from "./needs.js";
 import { hasExpired, runningMs } from "./running_time.js";
 
@@ -59,7 +59,7 @@ export const put = (name, texts, { again } = {}) => ({
   },
   act: (lab) => {
     const time = new Date().toTimeString().slice(0, 8);
-    return tabraft.put(again ? lab[again].key : `experiment/${name}`, `${name} at ${time}`);
+    return client.put(again ? lab[again].key : `experiment/${name}`, `${name} at ${time}`);
   },
   seen: async (lab, status) => {
     const found = await putAfter(status, lab.from, lab[again]?.key);

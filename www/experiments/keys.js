@@ -1,7 +1,7 @@
 // Judges the value of a key by the committed log. People may put, delete or swap any key at any time and from any tab,
 // so the value that an experiment has once seen says nothing about the right one now.
 
-import { Astray } from "./lab.js";
+import { Astray, client } from "./lab.js";
 
 /** @typedef {{ index: number, key: string, value: string, ignored: boolean }} Put An entry. Its value is shortened. */
 /** @typedef {Tabraft.Entry & { index: number }} Entry */
@@ -70,9 +70,7 @@ export const sourceOf = (value, writes, committed) => {
  * @returns {Promise<Reading>}
  */
 export const readKey = async (before, put, back, options = {}) => {
-  const read = await tabraft.get(put.key, options);
-  // The map shows it as the client's last request.
-  dispatchEvent(new CustomEvent("tabraftread", { detail: [put.key, options.node] }));
+  const read = await client.get(put.key, options);
   const value = read === null ? null : shortened(read);
   const asked = before.nodes.filter(({ id }) => options.consistency !== "stale" || id === options.node);
   const { nodes } = await tabraft.status();

@@ -86,6 +86,20 @@ export const isOverdue = async (beganMs, limitMs) => (isSimulated() ? (await clo
 
 export const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
 
+/** Has the map show a call as the client's last request, and returns the call. */
+const shown = (call, request) => {
+  dispatchEvent(new CustomEvent("tabraftrequest", { detail: [call, request] }));
+  return call;
+};
+
+/** As in `tabraft`, for the requests that a step is about. The map shows these. */
+export const client = {
+  /** @type {typeof tabraft.put} */
+  put: (key, value, options) => shown(tabraft.put(key, value, options), [key, String(value), options?.node, false]),
+  /** @param {string} key @param {Tabraft.Read} [options] */
+  get: (key, options) => shown(tabraft.get(key, options), [key, undefined, options?.node, options?.consistency === "stale"]),
+};
+
 /** A person ended the experiment. */
 export class Stopped extends Error {
   name = "Stopped";
@@ -280,7 +294,7 @@ export class Lab {
     const began = await clock();
     // With the paper's rules, a write is sent only once.
     const leader = (await tabraft.settings()).rules === "paper" ? await this.leading() : undefined;
-    await tabraft.put(key, value, { timeoutMs: PATIENCE_MS, node: leader?.id });
+    await client.put(key, value, { timeoutMs: PATIENCE_MS, node: leader?.id });
     return (await clock()) - began;
   }
 

@@ -1,7 +1,7 @@
 // How a write goes through the log.
 
 import { list, logEnd, putAfter } from "./hands.js";
-import { membersOf, nodeOf, orBack, restore } from "./lab.js";
+import { client, membersOf, nodeOf, orBack, restore } from "./lab.js";
 import { HEALTHY } from "./needs.js";
 
 /** How long all nodes may take to store a committed write. */
@@ -25,7 +25,7 @@ export const aWrite = {
       before: async (lab) => {
         lab.from = await logEnd(lab);
       },
-      act: () => tabraft.put("experiment/way", "1"),
+      act: () => client.put("experiment/way", "1"),
       seen: async (lab, status) => {
         lab.index = (await putAfter(status, lab.from))?.index;
         return lab.index && `Your write is entry ${lab.index} of the log.`;

@@ -1,6 +1,6 @@
 // A handful of short writes, such as x = 1. They never replace a value that a person has stored.
 
-import { Astray, isSimulated } from "./lab.js";
+import { Astray, client, isSimulated } from "./lab.js";
 import { load, save } from "./stored.js";
 
 /** The panel shows this many keys, in their order. */
@@ -71,7 +71,7 @@ export const readOwn = (id, keys) =>
 export const putOwn = (key, value, options) => {
   written.set(key, value);
   saveWritten();
-  return tabraft.put(key, value, options);
+  return client.put(key, value, options);
 };
 
 /** Makes writes such as "x=1 y=2" in turn, and returns their entries. @param {Tabraft.Lab} lab @param {string} writes */

@@ -173,6 +173,42 @@ async fn stale_leader(tab: &Tab) -> Result<()> {
     Ok(())
 }
 
+/// The client on the map shows the write and the reads that an experiment sends to a leader without a majority.
+pub async fn map_shows_the_requests_of_an_experiment(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&experiment=stale-leader").await?;
+    tab.press("let-me").await?;
+    waits(&tab, 0).await?;
+    tab.press("put").await?;
+    done(&tab, 0).await?;
+    waits(&tab, 1).await?;
+    let old = tab.status().await?.leader;
+    tab.press("help-it").await?;
+    explains(&tab, 1).await?;
+    tab.says("client", "greeting = alone").await?;
+    tab.until("/^(Unknown|Failed) /.test(the('client').dataset.claims)")
+        .await?;
+    done(&tab, 1).await?;
+    waits(&tab, 2).await?;
+    tab.press("help-it").await?;
+    explains(&tab, 2).await?;
+    tab.claims("client", "Saved").await?;
+    done(&tab, 2).await?;
+    announces(&tab, 3).await?;
+    let watch = "harness.requests = new Set();
+        const client = document.querySelector('[data-testid=client]');
+        new MutationObserver(() => harness.requests.add(client.dataset.claims)).observe(client, { attributes: true })";
+    tab.execute(watch).await?;
+    tab.press("next-it").await?;
+    tab.says("client", "stale read greeting").await?;
+    tab.claims("client", &format!("Answered node={old}"))
+        .await?;
+    // The linearizable read came before it.
+    tab.until(&format!(
+        "[...harness.requests][0] === 'Waiting node={old}'"
+    ))
+    .await
+}
+
 /// Cuts a node off with its menu on the map.
 pub async fn cut_off(tab: &Tab, id: u64) -> Result<()> {
     tab.press(&format!("map-open-{id}")).await?;
@@ -297,7 +333,7 @@ async fn every_step_has_words(tab: &Tab) -> Result<()> {
     let look = r#"
         const calls = "put|delete|cas|crash|start|stop|pause|resume|openTab|partition|link|heal|addNode|promote|" +
             "removeNode|replace|transferLeader|snapshot|exportSnapshot|restore|disk|corrupt|wipe|configure|load|stopLoad";
-        const acting = new RegExp(`\\b(?:tabraft\\.(?:${calls})|lab\\.writes|restore|write|putOwn|damage)\\(`);
+        const acting = new RegExp(`\\b(?:tabraft\\.(?:${calls})|client\\.put|lab\\.writes|restore|write|putOwn|damage)\\(`);
         const acts = (of) => acting.test(String(of ?? ""));
         const wrong = [];
         for (const { id, steps } of tabraftExperiments.list()) {

@@ -18,6 +18,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, experiments::experiments_run).quick(),
     entry!(CHROMIUM of BOTH, experiments::experiments_run_on).quick(),
     entry!(CHROMIUM, guided::experiments_by_hand),
+    entry!(CHROMIUM, guided::map_shows_the_requests_of_an_experiment),
     entry!(CHROMIUM, guided::learn),
     entry!(CHROMIUM, quick_visitor::quick_visitor_begins_the_tour).quick(),
     entry!(CHROMIUM, quick_visitor::quick_visitor_takes_lessons),

@@ -2,22 +2,25 @@
 
 use std::time::Duration;
 
+use js_sys::{Array, Promise};
 use leptos::prelude::*;
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use crate::cluster::map::client::{Outcome, Request};
 use crate::state::live::Client;
 use crate::state::shown::Shown;
-use model::ApiError;
 use model::experiments::ledger::Ledger;
 use model::recording::command::key_end;
 use model::recording::command::shortened;
+use model::{ApiError, Code};
 use view_model::text::bidi::isolated;
 use view_model::text::invisible::plain;
 
 /// How long a person's answer stays before the counter's replace it.
 const SHOWN_FOR: Duration = Duration::from_secs(4);
-/// An experiment sends this to the window when it has read a key. Its `detail` has the key, and the node if it chose one.
-const READ: &str = "tabraftread";
+/// An experiment sends this to the window when it writes or reads a key: see `client` in `lab.js`.
+const REQUEST: &str = "tabraftrequest";
 const LETTERS: usize = 10;
 
 #[derive(Clone, Copy)]
@@ -39,7 +42,7 @@ impl Requests {
             is_counting.with(|_| ());
             own.set(None);
         });
-        // After an election, the line would point at an old leader.
+        // After an election, the line of an answered request would point at an old leader.
         let leader =
             Memo::new(
                 move |last: Option<&u64>| match shown.status(|status| status.leader) {
@@ -49,19 +52,10 @@ impl Requests {
             );
         Effect::new(move |_| {
             let leader = leader.get();
-            own.write()
-                .take_if(|request| request.outcome != Outcome::Waiting && request.node != leader);
-        });
-        window_event_listener_untyped(READ, move |event| {
-            let detail = js_sys::Reflect::get(&event, &"detail".into()).unwrap_or_default();
-            if let Ok((key, node)) = serde_wasm_bindgen::from_value::<(String, Option<u64>)>(detail)
-            {
-                own.set(Some(Request {
-                    text: isolated(&plain(&with_verb("read", &key))),
-                    node: node.unwrap_or(asked_node(client)),
-                    outcome: Outcome::Answered,
-                }));
-            }
+            own.write().take_if(|request| {
+                matches!(request.outcome, Outcome::Saved | Outcome::Answered)
+                    && request.node != leader
+            });
         });
         let shown = Memo::new(move |_| {
             if shown.is_past() {
@@ -77,13 +71,41 @@ impl Requests {
             }
             Some(request)
         });
-        Self {
+        let requests = Self {
             client,
             own,
             is_recent,
             sent: StoredValue::new(0),
             shown,
-        }
+        };
+        window_event_listener_untyped(REQUEST, move |event| {
+            spawn_local(requests.track_experiment(field(&event, "detail").unchecked_into()));
+        });
+        requests
+    }
+
+    /// `detail` has the call's promise, and then its key, the value if it writes, the chosen node, and whether it is a stale read.
+    async fn track_experiment(self, detail: Array) {
+        let Ok((key, value, node, is_stale)) =
+            serde_wasm_bindgen::from_value::<(String, Option<String>, _, bool)>(detail.get(1))
+        else {
+            return;
+        };
+        let (text, success) = match value {
+            Some(value) => (pair(&key, &value), Outcome::Saved),
+            None if is_stale => (with_verb("stale read", &key), Outcome::Answered),
+            None => (with_verb("read", &key), Outcome::Answered),
+        };
+        let call = async {
+            JsFuture::from(detail.get(0).unchecked_into::<Promise>())
+                .await
+                .map_err(|error| {
+                    let code = field(&error, "code").as_string().unwrap_or_default();
+                    ApiError::new(Code::named(&code), "")
+                })
+        };
+        // The experiment handles the result.
+        _ = self.track(text, node, success, call).await;
     }
 
     /// Shows a call while it waits, and then its outcome. `node` is the one that a person has chosen.
@@ -127,6 +149,10 @@ impl Requests {
         );
         result
     }
+}
+
+fn field(object: &JsValue, name: &str) -> JsValue {
+    js_sys::Reflect::get(object, &name.into()).unwrap_or_default()
 }
 
 pub fn pair(key: &str, value: &str) -> String {
