@@ -63,7 +63,9 @@ pub async fn whole_course(case: &Case) -> Result<()> {
     ensure!(
         done == path
             .iter()
+            // The puzzles were skipped, and a single tick answers neither exercise.
             .filter(|lesson| !lesson.starts_with("puzzle"))
+            .filter(|lesson| !["story=who-can-win", "story=repair"].contains(&lesson.as_str()))
             .count(),
         "{done} are ticked"
     );

@@ -72,10 +72,10 @@ pub async fn learn(case: &Case) -> Result<()> {
             .query::<bool>("return !localStorage['tabraft.story.no-majority']")
             .await?
     );
-    for button in ["story-back", "story-next", "story-answer-1"] {
+    for button in ["story-back", "story-next", "story-answer-3"] {
         exercise.press(button).await?;
     }
-    exercise.claims("story-verdict", "right=false").await?;
+    exercise.claims("story-verdict", "right=true").await?;
     // As released builds have stored it.
     exercise
         .execute("localStorage['tabraft.finished.exercise.Repair'] = 'yes'")

@@ -42,6 +42,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, experiments::experiments_with_paper_rules),
     entry!(CHROMIUM of ALL, puzzles::puzzle_by_keyboard).quick(),
     entry!(CHROMIUM, puzzles::puzzle_by_finger),
+    entry!(CHROMIUM, puzzles::solved_looks_like_a_success).quick(),
+    entry!(CHROMIUM, puzzles::exercise_offers_a_second_try),
     entry!(NONE of CHROMIUM, puzzles::pictures_of_a_puzzle),
     entry!(CHROMIUM of ALL, story::story_by_keyboard).quick(),
     entry!(CHROMIUM, story::story_by_finger),

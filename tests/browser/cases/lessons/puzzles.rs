@@ -102,6 +102,38 @@ pub async fn puzzle_by_finger(case: &Case) -> Result<()> {
     tab.until("document.documentElement.scrollHeight <= innerHeight && document.documentElement.scrollWidth <= innerWidth").await
 }
 
+/// The goal of a puzzle is a failure of Raft, but reaching it is the player's success.
+pub async fn solved_looks_like_a_success(case: &Case) -> Result<()> {
+    let tab = case
+        .open("main", "&puzzle=one-vote&solution=T1X12T3X32")
+        .await?;
+    tab.claims("puzzle", "won=true").await?;
+    tab.until("the('puzzle-goal').matches('.good:not(.bad)')")
+        .await
+}
+
+/// The first wrong answer doesn't give the right one away. Only a right answer earns the tick in *Learn*.
+pub async fn exercise_offers_a_second_try(case: &Case) -> Result<()> {
+    for (second, is_right) in [("story-answer-2", false), ("story-answer-3", true)] {
+        let tab = case.open("main", "&story=no-majority").await?;
+        tab.press("story-next").await?;
+        tab.double_click("story-answer-1").await?;
+        tab.claims("story-verdict", "right=false").await?;
+        tab.claims("story-step", "asks=true").await?;
+        tab.press(second).await?;
+        tab.claims("story-step", "step=2").await?;
+        tab.claims("story-verdict", &format!("right={is_right}"))
+            .await?;
+        tab.press("story-leave").await?;
+        tab.until(&format!(
+            "the('learn-story-no-majority')?.parentElement.matches('.done') === {is_right}"
+        ))
+        .await?;
+        tab.close().await?;
+    }
+    Ok(())
+}
+
 /// Makes the picture of docs/course.md.
 pub async fn pictures_of_a_puzzle(case: &Case) -> Result<()> {
     let tab = case.open("main", "&puzzle=restriction&moves=P1X12").await?;

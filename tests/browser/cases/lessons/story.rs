@@ -106,6 +106,11 @@ pub async fn story_takes_answers(case: &Case) -> Result<()> {
         look(&tab, "an exercise").await?;
         tab.press_key(Key::Enter).await?;
         tab.claims("story-verdict", verdict).await?;
+        if verdict == "right=false" {
+            // The second try has the same ticks.
+            look(&tab, "a second try").await?;
+            tab.press_key(Key::Enter).await?;
+        }
         tab.until(&format!("{MARKS} === '{marks}'")).await?;
         look(&tab, "a marked answer").await?;
     }

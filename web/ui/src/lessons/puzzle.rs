@@ -281,8 +281,7 @@ pub fn PuzzlePanel(
         NAMES.into_iter().enumerate().map(option).collect_view()
     };
     let is_over = move || game.read().outcome().is_some();
-    let has_harm = move || game.read().has_harm();
-    let is_well = move || is_over() && !has_harm();
+    let is_well = move || is_over() && !game.read().has_harm();
     let headline = move || {
         game.with(|game| match game.outcome() {
             Some(outcome) if game.is_rule_restored => outcome.headline.clone(),
@@ -360,7 +359,7 @@ pub fn PuzzlePanel(
                 {options}
             </select>
             <div class="task">
-                {rule} <h2 class:bad=has_harm class:good=is_well aria-live="polite" data-testid="puzzle-goal">
+                {rule} <h2 class:good=is_over aria-live="polite" data-testid="puzzle-goal">
                     {headline}
                 </h2>
             </div>

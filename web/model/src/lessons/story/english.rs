@@ -37,6 +37,7 @@ pub const ALL: &[&str] = &[
     "cut off",
     "Right.",
     "Not quite.",
+    "Not quite. Try again.",
     "term",
     "The answer: {answer}.",
     "Write x = {value}",

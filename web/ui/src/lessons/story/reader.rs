@@ -32,6 +32,8 @@ pub struct Reader {
     pub tried: RwSignal<Option<Vec<String>>>,
     /// The next step's question, while it is asked.
     pub question: RwSignal<Option<Question>>,
+    /// Whether the reader has a second try at that question.
+    pub has_missed: RwSignal<bool>,
     /// By the place of the step that resolves the question.
     responses: RwSignal<BTreeMap<usize, Response>>,
     /// The node whose menu is open.
@@ -51,6 +53,7 @@ impl Reader {
             place: RwSignal::new(place),
             tried: RwSignal::default(),
             question: RwSignal::default(),
+            has_missed: RwSignal::default(),
             responses: RwSignal::default(),
             menu: RwSignal::default(),
             scene: RwSignal::default(),
@@ -171,6 +174,7 @@ impl Reader {
         self.tried.set(tried);
         self.menu.set(None);
         self.question.set(None);
+        self.has_missed.set(false);
         self.plays.set_value(plays);
         self.client.direct(&ToSimulation::Scene(self.script()));
         if self.is_current() {
@@ -208,11 +212,15 @@ impl Reader {
         }
     }
 
-    /// Plays the next step, after an answer or without one.
+    /// Plays the next step, after an answer or without one. After the first wrong answer, an exercise asks again instead.
     pub fn advance(self, is_right: Option<bool>) {
-        let (place, has_skipped) = (
+        let story = self.story.read_value();
+        if story.is_exercise && is_right == Some(false) && !self.has_missed.get() {
+            return self.has_missed.set(true);
+        }
+        let (place, is_unsolved) = (
             self.place.get(),
-            self.question.read().is_some() && is_right.is_none(),
+            self.question.read().is_some() && is_right != Some(true),
         );
         self.open(place + 1, None, true);
         self.responses
@@ -220,9 +228,8 @@ impl Reader {
             .entry(place + 1)
             .or_default()
             .is_right = is_right;
-        let story = self.story.read_value();
-        // An exercise only counts up to a question that was left out.
-        if !story.is_exercise || !has_skipped && book::steps_read(&story.id).max(1) > place {
+        // An exercise only counts up to a question that has no right answer yet.
+        if !story.is_exercise || !is_unsolved && book::steps_read(&story.id).max(1) > place {
             book::mark_read(&story.id, place + 2);
         }
     }

@@ -32,6 +32,10 @@ pub fn Text(reader: Reader) -> impl IntoView {
     let answer = move |(number, answer): (usize, Answer)| {
         let choose = move |event: MouseEvent| {
             event.stop_propagation();
+            // A double click doesn't use up the second try.
+            if event.detail() > 1 && reader.has_missed.get() {
+                return;
+            }
             reader.advance(Some(answer.is_right));
             focus_next(reader);
         };
@@ -56,6 +60,13 @@ pub fn Text(reader: Reader) -> impl IntoView {
     view! {
         <div class="story-text" tabindex="-1" aria-live="polite" aria-atomic="true" data-testid="story-text">
             {move || reply.get().map(|(question, is_right)| verdict(question, is_right))}
+            <Show when=move || reader.has_missed.get()>
+                <p class="reply">
+                    <strong data-testid="story-verdict" data-claims="right=false">
+                        {word!("Not quite. Try again.")}
+                    </strong>
+                </p>
+            </Show>
             // A new element for each caption, because translators rearrange its parts.
             <For each=move || [caption.get()] key=Clone::clone children=paragraph />
             {answers}
