@@ -202,7 +202,9 @@ globalThis.tabraftExperiments = {
     if (![...basics, ...more].includes(experiment) || canTake(id)) return undefined;
     const { link, lesson, isLesson, elsewhere } = tabraftExperiments.list().find((it) => it.id === id);
     const harms = experiment.replaces && hasTabs() && !clusterName().startsWith(OWN);
-    if (elsewhere || harms || (!isBusy() && (await mismatch(experiment, await tabraft.status())))) return `${isLesson ? link : lesson}#start`;
+    // What another experiment leaves behind may not suit this one. A script even leaves its own logs and rules, and stopped time.
+    const isTaken = (clusterName().startsWith(OWN) && !clusterName().startsWith(`${OWN}${id}-`)) || (isScripted && !experiment.scripted);
+    if (elsewhere || harms || isTaken || (!isBusy() && (await mismatch(experiment, await tabraft.status())))) return `${isLesson ? link : lesson}#start`;
   },
 
   /** The id of the experiment that this tab should continue or start now. The event `tabraftexperiments` tells of changes. */

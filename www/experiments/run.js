@@ -3,7 +3,7 @@
 import { Moved, noteDurably } from "./changes.js";
 import { CLEAR_LINKS, Conditions } from "./conditions.js";
 import { hideInside, showInside } from "./inside.js";
-import { Astray, EVERY_MS, Lab, isSetback, isSimulated, noticeOf, obstacle, retryOnTimeout, sleep, valueOf } from "./lab.js";
+import { Astray, EVERY_MS, Lab, isSetback, isSimulated, noticeOf, obstacle, play, retryOnTimeout, sleep, valueOf } from "./lab.js";
 import { Attempt } from "./step.js";
 import { save } from "./stored.js";
 
@@ -18,6 +18,8 @@ const FIXED = ["engine", "host", "cluster", "nodes", "archive", "durability"];
 
 /** Waits until an experiment can start, and notes the settings that it will change. @param {Tabraft.Experiment} experiment @param {Lab} lab */
 const prepare = async (experiment, lab) => {
+  // A script moves time itself. The other experiments would wait for ever in a stopped simulation.
+  if (!experiment.scripted) await play();
   const found = await obstacle(experiment, undefined, lab);
   if (found) throw new Error(found.words);
   if (!experiment.scripted && !experiment.steps[0]?.needs) await lab.settled();

@@ -157,7 +157,8 @@ pub async fn experiments_get_their_cluster(case: &Case) -> Result<()> {
         tab.press("stop-it").await?;
         if id == "members" {
             tab.press("skip-lesson").await?;
-            tab.until("the('lesson')?.dataset.experiment === 'both-disks'")
+            // It is the last lesson of its topic, and no other one is done.
+            tab.until("location.search.startsWith('?story=raft')")
                 .await?;
         }
         tab.close().await?;
@@ -317,4 +318,65 @@ pub async fn double_click_follows_a_link_once(case: &Case) -> Result<()> {
     tab.double_click("first-election").await?;
     ensure!(tab.query::<u64>("return harness.followed").await? == 1);
     Ok(())
+}
+
+/// The tour is the second lesson. After it, *Next* and *Continue* lead to the first one, which then doesn't lead to the tour again.
+pub async fn course_returns_to_its_beginning(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&experiment=close-tab").await?;
+    // The real steps open and close tabs, which has no bearing on what follows them.
+    let shorten = "tabraftExperiments.add({ ...tabraftExperiments.of('close-tab'),
+        title: 'Short tour', steps: [{ look: () => 'Seen.' }], outcome: () => [] })";
+    tab.execute(shorten).await?;
+    tab.says("guide", "Short tour").await?;
+    tab.press("let-me").await?;
+    done(&tab, 0).await?;
+    tab.until("the('next-experiment')").await?;
+    tab.press("experiments").await?;
+    tab.until("the('learn-continue')?.closest('a').search === '?story=raft'")
+        .await?;
+    tab.press("learn-close").await?;
+    tab.press("next-experiment").await?;
+    tab.until("location.search.startsWith('?story=raft')")
+        .await?;
+    finish(&tab, "the story").await?;
+    tab.press("story-next").await?;
+    tab.until("location.search.startsWith('?story=three-or-five')")
+        .await
+}
+
+/// An experiment runs neither in the cluster of another one, nor in the stopped simulation that a script has left behind.
+pub async fn lesson_inherits_no_state(case: &Case) -> Result<()> {
+    for (query, first) in [
+        (
+            "?cluster=try-pre-vote-lesson&engine=sim&experiment=pre-vote",
+            "pre-vote",
+        ),
+        ("?cluster=own&engine=sim&experiment=pre-vote", "pre-vote"),
+        ("?cluster=try-a-write-lesson&experiment=a-write", "a-write"),
+    ] {
+        let tab = case.open_at(&case.server.page(query)).await?;
+        tab.press("let-me").await?;
+        tab.until(&format!("the('lesson').matches('[data-experiment={first}]:is([data-phase=Asks], [data-phase=Announces])')"))
+            .await?;
+        // The first experiment is still running.
+        tab.press("experiment-full-disk").await?;
+        tab.says_exactly("remove-obstacle", "Start").await?;
+        tab.press("remove-obstacle").await?;
+        tab.until("location.search.includes('cluster=try-full-disk-')")
+            .await?;
+        show(&tab, 0).await?;
+        tab.close().await?;
+    }
+    Ok(())
+}
+
+/// *Start* lets time pass in a simulation that the visitor has stopped.
+pub async fn lesson_starts_a_stopped_simulation(case: &Case) -> Result<()> {
+    let tab = case
+        .open_healthy(3, "&engine=sim&experiment=full-disk")
+        .await?;
+    tab.call("time", json!([{ "plays": false }])).await?;
+    tab.press("let-me").await?;
+    tab.until("(await tabraft.time()).plays").await?;
+    show(&tab, 0).await
 }

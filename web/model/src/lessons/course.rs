@@ -30,18 +30,13 @@ impl Course {
         })
     }
 
-    pub fn after(&self, lesson: &str) -> Option<&String> {
-        self.path().skip_while(|other| *other != lesson).nth(1)
-    }
-
-    /// The first open lesson from the one that was visited last. `None` after the last one, even if some were skipped.
+    /// The first lesson that isn't done. If the lesson that was visited last is in the middle of a topic, the rest of that topic
+    /// comes first, because a visitor may take the topics in any order.
     pub fn resume(&self, visited: &str, is_done: impl Fn(&str) -> bool) -> Option<&String> {
-        self.path()
-            .skip(
-                self.path()
-                    .position(|lesson| lesson == visited)
-                    .unwrap_or(0),
-            )
+        self.0
+            .iter()
+            .flat_map(|topic| topic.path.iter().skip_while(|lesson| *lesson != visited))
+            .chain(self.path())
             .find(|lesson| !is_done(lesson))
     }
 }
@@ -76,9 +71,9 @@ mod tests {
     }
 
     #[test]
-    fn the_course_ends_after_its_last_lesson() {
+    fn the_course_finishes_the_topic_and_then_returns_to_the_first_open_lesson() {
         let course: Course = serde_json::from_str(
-            r#"[{"title":"","about":"","path":["a","b"]},{"title":"","about":"","path":["c"]}]"#,
+            r#"[{"title":"","about":"","path":["a","b"]},{"title":"","about":"","path":["c","d"]}]"#,
         )
         .unwrap();
         let resume = |visited, done: &str| {
@@ -86,22 +81,20 @@ mod tests {
                 .resume(visited, |lesson| done.contains(lesson))
                 .map(String::as_str)
         };
-        assert_eq!(
-            [
-                resume("", "b"),
-                resume("b", "b"),
-                resume("c", "bc"),
-                resume("c", "abc")
-            ],
-            [Some("a"), Some("c"), None, None]
-        );
-        assert_eq!(
-            (
-                course.after("b").unwrap().as_str(),
-                course.after("c"),
-                course.after("x")
-            ),
-            ("c", None, None)
-        );
+        for (visited, done, next) in [
+            ("", "b", Some("a")),
+            ("b", "b", Some("a")),
+            ("b", "abc", Some("d")),
+            ("c", "", Some("c")),
+            ("c", "c", Some("d")),
+            ("c", "acd", Some("b")),
+            ("d", "abcd", None),
+        ] {
+            assert_eq!(
+                resume(visited, done),
+                next,
+                "from {visited}, with {done} done"
+            );
+        }
     }
 }

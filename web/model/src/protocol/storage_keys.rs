@@ -31,6 +31,7 @@ pub mod local {
     pub const REPLAYS: &str = "tabraft.replays";
     /// The lesson of the course that was opened last.
     pub const VISITED: &str = "tabraft.course.visited";
+    const PASSED: &str = "tabraft.course.passed.";
     const ROW: &str = "tabraft.measurement/";
     const FINISHED: &str = "tabraft.finished.";
     const PUZZLE: &str = "tabraft.puzzle.";
@@ -63,6 +64,11 @@ pub mod local {
         key.starts_with(ROW)
     }
 
+    /// Is set once the visitor has gone on from this lesson of the course, even without finishing it.
+    pub fn passed(lesson: &str) -> String {
+        format!("{PASSED}{lesson}")
+    }
+
     pub fn finished_experiment(id: &str) -> String {
         format!("{FINISHED}experiment.{id}")
     }
@@ -87,7 +93,7 @@ pub mod local {
 
     /// Whether lessons write this key.
     pub fn is_progress(key: &str) -> bool {
-        [VISITED, FINISHED, PUZZLE, STORY]
+        [VISITED, PASSED, FINISHED, PUZZLE, STORY]
             .iter()
             .any(|prefix| key.starts_with(prefix))
     }

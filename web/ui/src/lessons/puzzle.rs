@@ -183,7 +183,7 @@ impl Session {
         match next {
             Next::Nothing | Next::Continue => {
                 if let Some(place) = self.course.get_untracked() {
-                    _ = window().location().set_href(&place.next_link());
+                    _ = window().location().set_href(&place.pass());
                 }
             }
             Next::Move(next) => self.client.direct(&ToSimulation::Move(next)),

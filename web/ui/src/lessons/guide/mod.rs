@@ -1,7 +1,5 @@
 //! The guide beside the lab: a [`welcome`], or the open [`lesson`]. The narrator takes their place during a replay.
 
-pub mod exercises;
-pub mod finished;
 pub mod leave;
 mod lesson;
 mod obstacle;

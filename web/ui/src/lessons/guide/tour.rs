@@ -15,11 +15,14 @@ use view_model::navigation::control::Control;
 /// How many keys with the same beginning are read to find an unused one.
 const SIMILAR_KEYS_MAX: u32 = 100;
 
+/// The id of the tour that opens and closes tabs.
+pub const WITH_TABS: &str = "close-tab";
+
 /// The id of the experiment that is the tour on this page.
 pub fn id(shown: Shown) -> &'static str {
     // Phones and tablets freeze hidden tabs, and with them their nodes.
     if shown.capabilities.disks && !is_touch_screen() {
-        "close-tab"
+        WITH_TABS
     } else {
         "leader-crash"
     }

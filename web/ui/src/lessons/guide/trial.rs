@@ -4,9 +4,9 @@ use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::finished;
 use super::obstacle::{self, Obstacle};
 use super::prediction::Guess;
+use crate::lessons::course::finished;
 use crate::state::shown::Shown;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::signal::set_if_changed;

@@ -4,9 +4,10 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use super::leave::follow_link;
-use super::{GuideState, exercises, tour};
+use super::{GuideState, tour};
 use crate::cluster::controls::Controls;
 use crate::cluster::controls::windows::OpenWindows;
+use crate::lessons::course::exercises;
 use crate::state::live::Client;
 use crate::state::navigation::Navigation;
 use crate::state::shown::Shown;

@@ -1,7 +1,6 @@
-//! *Learn*: a dialog with the [`topics`] of the course, or the whole [`catalog`] in [`sections`]. Its styles and
+//! *Learn*: a dialog with the [`topics`] of the course, or the whole catalog in [`sections`]. Its styles and
 //! files are loaded when it is first opened.
 
-mod catalog;
 mod sections;
 mod summary;
 mod topics;
@@ -10,9 +9,9 @@ use leptos::prelude::*;
 
 use leptos::{ev, html};
 
-use self::catalog::Catalog;
 use self::sections::Sections;
 use self::topics::Topics;
+use crate::lessons::course::catalog::Catalog;
 use crate::lessons::guide::GuideState;
 use crate::lessons::guide::leave::follow_lesson;
 use crate::state::live::Client;

@@ -3,7 +3,7 @@
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
-use super::catalog::{Kind, Lesson};
+use crate::lessons::course::catalog::{Kind, Lesson};
 use crate::lessons::guide::GuideState;
 
 const SECTIONS: [(Kind, &str, &str); 4] = [

@@ -3,10 +3,10 @@
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
-use super::catalog::{Catalog, Kind, Lesson};
 use super::sections::words;
 use super::summary::Summary;
 use crate::lessons::course;
+use crate::lessons::course::catalog::{Catalog, Kind, Lesson};
 use model::lessons::course::Topic;
 
 /// Stands for the summary, which comes after the topics.
@@ -29,11 +29,13 @@ pub fn Topics(
     let is_done = move |name: &str| find(name).is_some_and(|lesson| lesson.is_done);
     let next = Memo::new(move |_| {
         catalog.progress.track();
-        catalog
-            .course
-            .read()
-            .resume(&course::visited(), is_done)
-            .cloned()
+        course::resume(
+            &catalog.course.read(),
+            &lessons.read(),
+            &course::visited(),
+            "",
+        )
+        .map(|lesson| lesson.name)
     });
     let chosen = RwSignal::new(None);
     let open = Memo::new(move |_| {

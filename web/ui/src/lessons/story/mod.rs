@@ -1,9 +1,8 @@
 //! The page of a story: its chapters, a [`picture`] or [`rows`], a [`text`] and three buttons.
 //!
-//! [`book`] loads the stories, and [`reader`] follows the reader through one. [`menu`] lets the reader act on a node.
+//! [`reader`] follows the reader through a story. [`menu`] lets the reader act on a node.
 //! [`majorities`] is the only picture that no nodes produce. [`input`] has the keys and gestures.
 
-pub mod book;
 mod input;
 mod majorities;
 mod menu;
@@ -22,7 +21,7 @@ use self::picture::Picture;
 use self::reader::Reader;
 use self::text::Text;
 use crate::cluster::notices::Notices;
-use crate::lessons::course::{self, Place};
+use crate::lessons::course::{self, Place, book};
 use crate::state::live::Client;
 use model::Update;
 use model::lessons::story::{Story, StoryLink, list, words};
@@ -112,7 +111,7 @@ fn Steps(reader: Reader) -> impl IntoView {
             let link = Some(reader.step().link).filter(|link| !link.is_empty());
             _ = location().assign(
                 &link
-                    .or(place.get().map(|place| place.next_link()))
+                    .or(place.get().map(|place| place.pass()))
                     .unwrap_or_else(course::learn_link),
             );
         }

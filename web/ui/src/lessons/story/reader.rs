@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use super::book;
+use crate::lessons::course::book;
 use crate::state::live::Client;
 use client::page::address;
 use model::lessons::story::question::{Pick, Question};

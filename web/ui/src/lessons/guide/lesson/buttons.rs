@@ -32,8 +32,17 @@ pub fn Buttons(
     is_stalled: Memo<bool>,
 ) -> impl IntoView {
     let (phase, obstacle) = (trial.phase, trial.obstacle);
-    let next_label = super::next::label(trial, course, next.as_ref());
     let next = StoredValue::new(next);
+    // It names the next lesson of the course, or else the next experiment of the list.
+    let next_label = move || {
+        let title = match course.get() {
+            Some(place) => place.next.map(|lesson| lesson.title),
+            None => next.get_value().map(|experiment| experiment.title),
+        };
+        title.map_or("Show all lessons".to_owned(), |title| {
+            format!("Next: {title}")
+        })
+    };
     // The label of the button that takes the step that waits for a person, if it has one.
     let own_button = Memo::new(move |_| {
         let label = trial
@@ -86,7 +95,7 @@ pub fn Buttons(
                 None => "Start",
             },
             Phase::Announces => "Show me",
-            Phase::Over => return next_label.get(),
+            Phase::Over => return next_label(),
             _ => "Next",
         };
         words.to_owned()

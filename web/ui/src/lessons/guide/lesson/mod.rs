@@ -1,7 +1,6 @@
 //! An open experiment. It shows one [`step`] at a time, with its [`buttons`].
 
 mod buttons;
-mod next;
 mod step;
 
 use leptos::prelude::*;
@@ -54,7 +53,16 @@ pub fn Lesson(
     let own_cluster = NodeRef::<html::A>::new();
     let phase = trial.phase;
     let count = it.steps.len();
-    let course = Place::of(move || format!("experiment={}", trial.experiment.read_value().id));
+    let is_tour = it.id == tour::id(player.shown);
+    let course = Place::of(move || {
+        let id = &trial.experiment.read_value().id;
+        // On a phone, another experiment takes the place of the tour that the course lists.
+        let is_substitute = is_tour && player.shown.capabilities.disks;
+        format!(
+            "experiment={}",
+            if is_substitute { tour::WITH_TABS } else { id }
+        )
+    });
     let skip = move || {
         let place = course
             .get()
@@ -65,7 +73,13 @@ pub fn Lesson(
                 <a
                     href=place.next_link()
                     data-testid="skip-lesson"
-                    on:click=move |event| follow_lesson(&event, client, player.shown)
+                    on:click={
+                        let place = place.clone();
+                        move |event| {
+                            place.pass();
+                            follow_lesson(&event, client, player.shown)
+                        }
+                    }
                 >
                     "Skip this lesson"
                 </a>
@@ -105,7 +119,6 @@ pub fn Lesson(
         false if it.is_lesson => open_lesson(learn_link(), client, player.shown),
         false => guide.open(None, false),
     };
-    let is_tour = it.id == tour::id(player.shown);
     share_progress(guide, trial, runs, is_tour);
     let replay = Replay::get();
     // What a step has shown is told only after its replay.

@@ -2,8 +2,7 @@
 
 use serde::Deserialize;
 
-use super::finished;
-use crate::lessons::course::load_json;
+use super::{finished, load_json};
 use client::page::address;
 use model::protocol::storage_keys::local;
 

@@ -3,10 +3,8 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use crate::lessons::course;
-use crate::lessons::guide::exercises::{self, Exercise};
-use crate::lessons::guide::finished;
-use crate::lessons::story::book;
+use super::exercises::{self, Exercise};
+use super::{book, finished};
 use client::experiments::Experiment;
 use model::lessons::course::Course;
 use model::lessons::puzzle;
@@ -51,7 +49,11 @@ impl Catalog {
         }
         spawn_local(async move {
             let (stories, exercises, course) =
-                futures_util::future::join3(book::load(), exercises::load(), course::load()).await;
+                futures_util::future::join3(book::load(), exercises::load(), super::load()).await;
+            // The lesson that wanted the catalog may be closed by now.
+            if self.course.is_disposed() {
+                return;
+            }
             let results = [
                 stories.map(|all| self.stories.set(all)),
                 exercises.map(|all| self.exercises.set(all)),

@@ -1,0 +1,113 @@
+//! Loads the course, and tells a lesson where it is in it. The [`catalog`] lists all lessons, with the stories from the [`book`]
+//! and the [`exercises`], and knows which of them are [`finished`].
+
+pub mod book;
+pub mod catalog;
+pub mod exercises;
+pub mod finished;
+
+use leptos::prelude::*;
+use serde::de::DeserializeOwned;
+
+use self::catalog::{Catalog, Lesson};
+use browser::web_storage;
+use client::experiments;
+use client::page::{files, home, linked_file};
+use model::lessons::course::Course;
+use model::protocol::storage_keys::local::{self, VISITED};
+
+/// # Errors
+/// A sentence that says why the file couldn't be read.
+pub async fn load_json<T: DeserializeOwned>(file: &str) -> Result<T, String> {
+    let (bytes, _) = linked_file::part(&files::address(file), 0)
+        .await
+        .map_err(|error| error.message)?;
+    let text = tabraft::check::text::decode(&bytes, false)
+        .map_err(|_| format!("{file} has an unknown encoding. Save it as UTF-8."))?;
+    let json = js_sys::JSON::parse(&text)
+        .map_err(|error| format!("{file}: {}", browser::error::message(&error)))?;
+    serde_wasm_bindgen::from_value(json).map_err(|error| format!("{file}: {error}"))
+}
+
+pub async fn load() -> Result<Course, String> {
+    load_json("course.json").await
+}
+
+/// Opens *Learn* over the visitor's own cluster.
+pub fn learn_link() -> String {
+    home::link() + "#learn"
+}
+
+pub fn visited() -> String {
+    web_storage::local()
+        .and_then(|storage| storage.get_item(VISITED).ok()?)
+        .unwrap_or_default()
+}
+
+/// The lesson that the course offers after a visit to `visited`. It leaves out the lessons that the visitor has finished or
+/// skipped, and `except`.
+pub fn resume(course: &Course, lessons: &[Lesson], visited: &str, except: &str) -> Option<Lesson> {
+    let find = |name: &str| lessons.iter().find(|lesson| lesson.name == name);
+    let is_done = |name: &str| {
+        name == except
+            || finished::has(&local::passed(name))
+            || find(name).is_none_or(|lesson| lesson.is_done)
+    };
+    find(course.resume(visited, is_done)?).cloned()
+}
+
+#[derive(Clone, PartialEq)]
+pub struct Place {
+    lesson: String,
+    pub topic: String,
+    /// The lesson's number in its topic, and how many that has.
+    pub number: usize,
+    pub count: usize,
+    pub next: Option<Lesson>,
+}
+
+impl Place {
+    /// Of the open lesson, if that is on the path. Also remembers the visit.
+    pub fn of(lesson: impl Fn() -> String + Copy + Send + Sync + 'static) -> Memo<Option<Self>> {
+        let catalog = Catalog::default();
+        // Learn says why it doesn't load.
+        catalog.load();
+        let changed =
+            window_event_listener_untyped(experiments::CHANGED, move |_| catalog.progress.notify());
+        on_cleanup(move || changed.remove());
+        let place = Memo::new(move |_| {
+            let (course, lesson) = (catalog.course.read(), lesson());
+            let (topic, number) = course.place(&lesson)?;
+            let lessons = catalog.lessons(&experiments::list());
+            Some(Self {
+                topic: topic.title.clone(),
+                number,
+                count: topic.path.len(),
+                next: resume(&course, &lessons, &lesson, &lesson),
+                lesson,
+            })
+        });
+        Effect::new(move |before: Option<Option<String>>| {
+            let lesson = place.get().map(|place| place.lesson);
+            if lesson != before.flatten()
+                && let Some(lesson) = &lesson
+            {
+                _ = web_storage::local().map(|storage| storage.set_item(VISITED, lesson));
+            }
+            lesson
+        });
+        place
+    }
+
+    pub fn next_link(&self) -> String {
+        self.next
+            .as_ref()
+            .map_or_else(learn_link, |next| next.link.clone())
+    }
+
+    /// Returns the link to the next lesson. From now on, the course doesn't lead back to this one.
+    pub fn pass(&self) -> String {
+        finished::mark(&local::passed(&self.lesson));
+        self.next_link()
+    }
+}
