@@ -4,9 +4,8 @@ import { test } from "node:test";
 
 import { load } from "./load.mjs";
 
-Object.assign(globalThis, { CustomEvent: Event, dispatchEvent() {} });
-
-const { readKey, shortened } = await load("experiments/keys.js", { "./lab.js": "export class Astray extends Error {}" });
+const lab = "export class Astray extends Error {}; export const client = { get: (key) => tabraft.get(key) };";
+const { readKey, shortened } = await load("experiments/keys.js", { "./lab.js": lab });
 const LONG = "ü”".repeat(100);
 const FIRST = { index: 1, kind: "put", key: "k", value: "first" };
 
