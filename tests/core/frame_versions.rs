@@ -17,7 +17,7 @@ fn make_newer(kind: Kind, bytes: &mut Vec<u8>) {
     *bytes = frame::encode_version(kind, bytes[VERSION_OFFSET] + 1, &"another layout");
 }
 
-fn flip_version(_: Kind, bytes: &mut Vec<u8>) {
+fn flip_version(bytes: &mut [u8]) {
     bytes[VERSION_OFFSET] ^= 0x40;
 }
 
@@ -90,7 +90,7 @@ fn the_archives_head_tells_a_newer_version_from_a_damaged_one() {
     };
     let (mut newer, mut flipped) = (head.encode(), head.encode());
     make_newer(Kind::Record, &mut newer);
-    flip_version(Kind::Record, &mut flipped);
+    flip_version(&mut flipped);
     assert!(matches!(
         Head::decode(&newer),
         Err(FrameError::Version { .. })
@@ -121,7 +121,7 @@ fn a_newer_record_is_not_called_damaged() {
     make_newer(Kind::Record, &mut tables.records[1].1);
     assert_is_newer(&refusal(&tables));
     // The newer record may replace the damaged one. Only the newer build can tell.
-    flip_version(Kind::Record, &mut tables.records[0].1);
+    flip_version(&mut tables.records[0].1);
     assert_is_newer(&refusal(&tables));
 }
 
@@ -129,7 +129,7 @@ fn a_newer_record_is_not_called_damaged() {
 #[test]
 fn a_node_falls_back_from_a_damaged_snapshot_but_not_from_a_newer_one() {
     let mut damaged = disk();
-    flip_version(Kind::Snapshot, &mut damaged.snapshots[1].1);
+    flip_version(&mut damaged.snapshots[1].1);
     let recovered = replay(CLUSTER, 1, &damaged).unwrap();
     assert_eq!(recovered.fell_back_from, Some(2));
 
@@ -141,7 +141,7 @@ fn a_node_falls_back_from_a_damaged_snapshot_but_not_from_a_newer_one() {
 #[test]
 fn a_flipped_version_of_a_record_is_damage() {
     let mut tables = disk();
-    flip_version(Kind::Record, &mut tables.records[1].1);
+    flip_version(&mut tables.records[1].1);
     let cause = FrameError::Checksum;
     assert_eq!(refusal(&tables), Damage::Record { seq: 2, cause });
 }

@@ -85,7 +85,7 @@ export const members = {
       predict: "Can the cluster go on without its leader?",
       ask: "Click the leader, open “Remove or replace it”, and remove it from the cluster.",
       at: (_, { leader: id }) => `remove-${id} confirm-remove-${id}`,
-      why: "The leader first handed over to another node, so nobody waited for an election timeout. The new leader then committed the removal as an entry in the log.",
+      why: "The leader first told another node to start an election at once, so nobody waited for a timeout. That node won, and committed the removal as an entry in the log.",
       terms: ["log"],
       before: async (lab) => {
         lab.old = await lab.leader();

@@ -154,7 +154,7 @@ pub static ALL: [Puzzle; NAMES.len()] = [
             "Elect node 1 again. Let it copy its old entry to node 2, but not its new no-op.",
             "Node 3's last term is still later than node 2's.",
         ],
-        lesson: "A node that lacks an old entry can win and replace it, even if a majority has it. The old entry is \
+        lesson: "A majority had the old entry. But a node whose log ended in a later term could still win, and replace it. The old entry is \
          safe once an entry of the leader's own term is on a majority too.",
     },
 ];
