@@ -11,6 +11,8 @@ pub enum RequestKind {
     Put,
     Delete,
     Swap,
+    /// A compare-and-swap that expects the value which the visitor has copied from the list of keys.
+    Edit,
     Read,
 }
 
@@ -83,7 +85,9 @@ pub fn heading(
             Tone::Neutral,
             "was committed after all, but changed nothing",
         ),
-        WriteOutcome::Committed { effect: None, .. } if kind == RequestKind::Swap => {
+        WriteOutcome::Committed { effect: None, .. }
+            if matches!(kind, RequestKind::Swap | RequestKind::Edit) =>
+        {
             (Tone::Neutral, "was committed after all")
         }
         WriteOutcome::Committed { .. } => (Tone::Good, "was committed after all"),
@@ -115,7 +119,10 @@ fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
             let remark = match (kind, effect) {
                 (RequestKind::Delete, Some(false)) => " The key did not exist.",
                 (RequestKind::Swap, Some(false)) => " The comparison failed.",
-                (RequestKind::Swap, None) => " Read the key to see whether the comparison matched.",
+                (RequestKind::Edit, Some(false)) => " The key had changed since you copied it.",
+                (RequestKind::Swap | RequestKind::Edit, None) => {
+                    " Read the key to see whether the comparison matched."
+                }
                 _ => "",
             };
             format!(

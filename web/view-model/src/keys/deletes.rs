@@ -26,6 +26,8 @@ pub struct Deletes {
     reading: Vec<(DeleteId, String)>,
     /// Sorted by id.
     undoable: Vec<Deleted>,
+    /// The delete whose offer has ended last. It may have been discarded before its call timed out.
+    ended: Option<DeleteId>,
 }
 
 impl Deletes {
@@ -42,6 +44,9 @@ impl Deletes {
     }
 
     pub fn offer_undo(&mut self, deleted: Deleted) {
+        if self.ended == Some(deleted.id) {
+            return;
+        }
         let place = self.undoable.partition_point(|other| other.id < deleted.id);
         self.undoable.insert(place, deleted);
         if self.undoable.len() > UNDOABLE_MAX {
@@ -53,7 +58,9 @@ impl Deletes {
         self.undoable.last()
     }
 
+    /// Call this when a delete has been undone, or turns out to have deleted nothing.
     pub fn end_undo(&mut self, id: DeleteId) {
+        self.ended = Some(id);
         self.undoable.retain(|deleted| deleted.id != id);
     }
 
@@ -99,6 +106,15 @@ mod tests {
         let ids = ["a", "b"].map(|key| deletes.begin(key));
         deletes.on_write("a");
         assert_eq!(ids.map(|id| deletes.end_read(id)), [false, true]);
+    }
+
+    #[test]
+    fn a_delete_that_is_discarded_before_its_timeout_offers_no_undo() {
+        let mut deletes = Deletes::default();
+        let id = deletes.begin("a");
+        deletes.end_undo(id);
+        finish(&mut deletes, id, "a");
+        assert_eq!(deletes.next_to_undo(), None);
     }
 
     #[test]

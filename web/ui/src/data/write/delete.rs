@@ -4,7 +4,7 @@ use bytes::Bytes;
 use leptos::prelude::*;
 
 use super::form::Form;
-use super::last_request::Request;
+use super::last_request::{Begun, Request};
 use super::requests::with_verb;
 use super::result::committed;
 use crate::cluster::map::client::Outcome;
@@ -15,7 +15,6 @@ use model::recording::command::key_end;
 use model::{ApiError, CallOptions, Consistency};
 use view_model::keys::deletes::{DeleteId, Deleted};
 use view_model::keys::edit::quoted_key;
-use view_model::navigation::replays::ReplayInput;
 use view_model::text::bidi::isolated;
 use view_model::text::invisible::plain;
 use view_model::write_result::RequestKind;
@@ -42,8 +41,10 @@ impl Form {
         if !self.action.may_act() {
             return;
         }
-        let begun = self.begin_request(Request::new(RequestKind::Delete, "delete", &key));
         let id = self.deletes.write().begin(&key);
+        let mut request = Request::new(RequestKind::Delete, "delete", &key);
+        request.delete = Some(id);
+        let begun = self.begin_request(request);
         let options = self.choice.options();
         let waiting = format!("{} is read first, and then deleted.", quoted_key(&key));
         self.action.run(async move {
@@ -56,8 +57,7 @@ impl Form {
                 Err(error) if must_be_undoable => return Err(not_deleted(&key, error)),
                 read => read.ok().flatten(),
             };
-            self.send_delete(id, key, value, begun.follow(options))
-                .await
+            self.send_delete(&begun, id, key, value, options).await
         });
         if must_be_undoable {
             self.action.advise(waiting);
@@ -77,7 +77,9 @@ impl Form {
         else {
             return;
         };
-        let begun = self.begin_request(Request::new(RequestKind::Swap, "restore", &key));
+        let mut request = Request::new(RequestKind::Swap, "restore", &key);
+        request.delete = Some(id);
+        let begun = self.begin_request(request);
         self.action.run(async move {
             let start_ms = ticking_ms();
             let options = begun.follow(self.choice.options());
@@ -87,26 +89,29 @@ impl Form {
             let result = self
                 .requests
                 .track(label, options.node, Outcome::Answered, restore)
-                .await?;
+                .await;
+            self.finish(&begun, &result);
+            let result = result?;
             self.deletes.write().end_undo(id);
-            self.replay.send(ReplayInput::WriteCommitted(result.index));
             let if_unchanged = "The key already had a value.";
             Ok(committed(self.client, result, start_ms, if_unchanged))
         });
     }
 
-    /// Withdraws the offer to undo a delete that turns out to have been discarded.
-    pub fn end_undo_when_discarded(self) {
+    /// Withdraws the offer to undo a delete if that delete turns out to have deleted nothing, or its undo to be committed.
+    pub fn follow_late_outcomes(self) {
         Effect::new(move |_| {
-            if let Some(WriteOutcome::Discarded(_)) = *self.last.outcome.read()
-                && let Some(request) = self.last.request.get_untracked()
-                && request.kind == RequestKind::Delete
-            {
-                let deleted = self.deletes.read().next_to_undo().cloned();
-                if let Some(deleted) = deleted.filter(|deleted| deleted.key == request.key) {
-                    self.deletes.write().end_undo(deleted.id);
-                }
-            }
+            let outcome = self.last.outcome.get()?;
+            let request = self.last.request.get_untracked()?;
+            let is_delete = request.kind == RequestKind::Delete;
+            let is_over = match outcome {
+                WriteOutcome::Discarded(_) => is_delete,
+                WriteOutcome::Committed { effect, .. } => !is_delete || effect == Some(false),
+                WriteOutcome::Open(_) | WriteOutcome::Unknown(_) => false,
+            };
+            let id = request.delete.filter(|_| is_over)?;
+            self.deletes.write().end_undo(id);
+            Some(())
         });
     }
 
@@ -135,6 +140,7 @@ impl Form {
 
     async fn send_delete(
         self,
+        begun: &Begun,
         id: DeleteId,
         key: String,
         value: Option<Bytes>,
@@ -143,11 +149,12 @@ impl Form {
         let cluster = self.client.cluster();
         let label = with_verb("delete", &key);
         let start_ms = ticking_ms();
-        let delete = cluster.data.delete(&key, options);
+        let delete = cluster.data.delete(&key, begun.follow(options));
         let result = self
             .requests
             .track(label, options.node, Outcome::Saved, delete)
             .await;
+        self.finish(begun, &result);
         // A delete that has timed out may still take effect.
         let may_have_deleted = match &result {
             Ok(result) => result.effect,
@@ -157,7 +164,6 @@ impl Form {
             self.deletes.write().offer_undo(Deleted { id, key, value });
         }
         let result = result?;
-        self.replay.send(ReplayInput::WriteCommitted(result.index));
         let if_unchanged = "The key did not exist.";
         Ok(committed(self.client, result, start_ms, if_unchanged))
     }

@@ -1,5 +1,7 @@
 //! What the form contains, and the requests that it sends.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
 use super::last_request::{Begun, LastRequest, Request};
@@ -10,9 +12,9 @@ use crate::cluster::map::client::Outcome;
 use crate::state::choice::Choice;
 use crate::state::live::Client;
 use crate::state::replay::Replay;
-use crate::widgets::action::ActionStatus;
+use crate::widgets::action::{ActionStatus, FollowUp};
 use browser::clock;
-use model::{CallOptions, Code, Consistency};
+use model::{ApiError, CallOptions, Code, Consistency, Written};
 use view_model::keys::deletes::Deletes;
 use view_model::navigation::replays::ReplayInput;
 use view_model::write_result::RequestKind;
@@ -31,6 +33,8 @@ pub struct Form {
     pub typed: StoredValue<String>,
     /// With the paper's rules, a put that has failed or waits, to send it again.
     pub unanswered: RwSignal<Option<(String, String)>>,
+    /// The key that is being edited, and the value on which the edit is based.
+    pub edited: StoredValue<Option<(String, String)>>,
     pub deletes: RwSignal<Deletes>,
     /// A sentence about the row that was last pressed in the list of keys. The next request clears it.
     pub remark: RwSignal<Option<String>>,
@@ -42,7 +46,22 @@ impl Form {
         self.replay.send(ReplayInput::WriteBegan);
         self.unanswered.set(None);
         self.remark.set(None);
+        if request.kind != RequestKind::Edit {
+            self.edited
+                .write_value()
+                .take_if(|(key, _)| *key == request.key);
+        }
         self.last.begin(request)
+    }
+
+    /// Call this with the result of each write. Only the last request is offered for a replay.
+    pub(super) fn finish(self, begun: &Begun, result: &Result<Written, ApiError>) {
+        begun.finish(result);
+        if let Ok(written) = result
+            && begun.is_last()
+        {
+            self.replay.send(ReplayInput::WriteCommitted(written.index));
+        }
     }
 
     fn begin_write(self, request: Request) -> Begun {
@@ -50,8 +69,14 @@ impl Form {
         self.begin_request(request)
     }
 
+    /// Writes a value. An edit of a listed key is sent as a compare-and-swap, so that it can't replace a newer value unnoticed.
     pub fn put(self, write: (String, String), node: Option<u64>) {
-        let begun = self.begin_write(Request::put(&write.0, &write.1));
+        let original = self.edited.get_value().filter(|(key, _)| *key == write.0);
+        let mut request = Request::put(&write.0, &write.1);
+        if original.is_some() {
+            request.kind = RequestKind::Edit;
+        }
+        let begun = self.begin_write(request);
         self.typed.set_value(write.0.clone());
         self.unanswered.set(Some(write.clone()));
         self.action.run(async move {
@@ -60,27 +85,42 @@ impl Form {
                 node,
                 ..self.choice.options()
             });
-            let put = self
-                .client
-                .cluster()
-                .data
-                .put(&write.0, write.1.clone().into(), options);
-            let result = self
-                .requests
-                .track(pair(&write.0, &write.1), node, Outcome::Saved, put)
-                .await;
+            let (key, value) = (&write.0, write.1.clone().into());
+            let data = &self.client.cluster().data;
+            let call = async {
+                match original.clone() {
+                    Some((_, expected)) => data.cas(key, Some(expected.into()), value, options).await,
+                    None => data.put(key, value, options).await,
+                }
+            };
+            let success = if original.is_some() { Outcome::Answered } else { Outcome::Saved };
+            let result = self.requests.track(pair(key, &write.1), node, success, call).await;
+            self.finish(&begun, &result);
             // Sending a bad key again wouldn't help.
-            if result
-                .as_ref()
-                .err()
-                .is_none_or(|error| error.code == Code::BadArgument)
-            {
-                self.unanswered.write().take_if(|last| *last == write);
+            let is_settled = result.as_ref().err().is_none_or(|error| error.code == Code::BadArgument);
+            if is_settled && begun.is_last() {
+                self.unanswered.set(None);
             }
             let written = result?;
-            self.replay.send(ReplayInput::WriteCommitted(written.index));
-            Ok(committed(self.client, written, start_ms, ""))
+            let mut said = committed(self.client, written, start_ms, "");
+            if original.is_some() && !written.effect {
+                said.sentence = "The key has changed since you copied it. To edit its new value, click its row.".to_owned();
+                said.next = Some(self.overwrite(write, node));
+            } else if original.is_some() && self.edited.get_value() == original {
+                self.edited.set_value(Some(write));
+            }
+            Ok(said)
         });
+    }
+
+    fn overwrite(self, write: (String, String), node: Option<u64>) -> FollowUp {
+        FollowUp {
+            label: "Overwrite it",
+            run: Arc::new(move |_| {
+                self.edited.set_value(None);
+                self.put(write.clone(), node);
+            }),
+        }
     }
 
     pub fn get(self) {
@@ -132,7 +172,7 @@ impl Form {
                 value.into(),
                 options,
             );
-            let written = self
+            let result = self
                 .requests
                 .track(
                     with_verb("swap", &key),
@@ -140,13 +180,13 @@ impl Form {
                     Outcome::Answered,
                     cas,
                 )
-                .await?;
-            self.replay.send(ReplayInput::WriteCommitted(written.index));
+                .await;
+            self.finish(&begun, &result);
             let if_unchanged = match expected {
                 None => "The key already existed.",
                 Some(_) => "The key did not have the expected value.",
             };
-            Ok(committed(self.client, written, start_ms, if_unchanged))
+            Ok(committed(self.client, result?, start_ms, if_unchanged))
         });
     }
 }

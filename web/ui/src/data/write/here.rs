@@ -42,9 +42,10 @@ pub fn WriteHere(
                 node: Some(id),
                 ..CallOptions::default()
             });
-            let written = cluster.data.put(&pair.0, pair.1.into(), options).await?;
-            // The view may be gone by now.
-            if !value.is_disposed()
+            let written = cluster.data.put(&pair.0, pair.1.into(), options).await;
+            begun.finish(&written);
+            let written = written?;
+            if begun.is_last()
                 && let Some(next) = a_value.advance()
             {
                 value.set(next.to_owned());

@@ -5,9 +5,12 @@ use leptos::prelude::*;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus, Title};
-use model::CallOptions;
+use crate::widgets::visible_text;
 use model::outcome::{Missing, WriteOutcome};
 use model::recording::command::{BRIEF_MAX, brief_key, shortened};
+use model::{ApiError, CallOptions, Written};
+use view_model::keys::deletes::DeleteId;
+use view_model::keys::order::{Progress, SentWrite, WriteOrder};
 use view_model::text::invisible::plain;
 use view_model::write_result::{Heading, RequestKind, Tone, heading};
 
@@ -17,6 +20,8 @@ pub struct Request {
     pub key: String,
     /// The request in the words of the logs, such as "city = Oslo".
     label: String,
+    /// The delete that this request carries out or undoes.
+    pub delete: Option<DeleteId>,
 }
 
 impl Request {
@@ -30,6 +35,7 @@ impl Request {
             kind: RequestKind::Put,
             key: key.to_owned(),
             label,
+            delete: None,
         }
     }
 
@@ -38,6 +44,7 @@ impl Request {
             kind,
             key: key.to_owned(),
             label: format!("{verb} {}", plain(&brief_key(key))),
+            delete: None,
         }
     }
 }
@@ -55,12 +62,13 @@ pub struct LastRequest {
     /// Counts the requests, so that a slow one can't take the place of a later one.
     number: StoredValue<u64>,
     ticket: StoredValue<Option<u64>>,
+    order: RwSignal<WriteOrder>,
 }
 
 /// A request that has begun, and that may become a write.
-#[derive(Clone, Copy)]
 pub struct Begun {
     last: LastRequest,
+    request: Request,
     number: u64,
 }
 
@@ -75,6 +83,7 @@ impl LastRequest {
             changed_ms: StoredValue::new(0.0),
             number: StoredValue::new(0),
             ticket: StoredValue::new(None),
+            order: RwSignal::default(),
         };
         // After a simulation has gone to another moment, the write may never have been made.
         Effect::new(move |_| {
@@ -83,6 +92,7 @@ impl LastRequest {
                 action.clear();
             }
             last.stop_following();
+            last.order.set(WriteOrder::default());
         });
         // The nodes needn't be asked about a write that has an answer, or whose result is no longer shown.
         Effect::new(move |_| {
@@ -97,10 +107,14 @@ impl LastRequest {
     /// Call this right before the action that makes the request.
     pub fn begin(self, request: Request) -> Begun {
         self.stop_following();
-        self.request.set(Some(request));
+        // With the paper's rules, a write may have no session. etcd has no sessions.
+        let has_session = self.shown.capabilities.logs && !self.shown.is_paper.get_untracked();
+        self.order.write().on_request(&request.key, has_session);
+        self.request.set(Some(request.clone()));
         self.number.update_value(|number| *number += 1);
         Begun {
             last: self,
+            request,
             number: self.number.get_value(),
         }
     }
@@ -122,6 +136,11 @@ impl LastRequest {
             self.changed_ms.set_value(browser::clock::cluster_ms());
             self.outcome.set(outcome);
         }
+    }
+
+    fn set_progress(self, number: u64, progress: Progress) {
+        self.order
+            .try_update(|order| order.on_progress(number, progress));
     }
 
     fn title(self) -> Option<Title> {
@@ -157,10 +176,23 @@ impl LastRequest {
 }
 
 impl Begun {
-    /// Returns the options with which to send the write, so that its outcome can be followed.
-    pub fn follow(self, options: CallOptions) -> CallOptions {
-        let last = self.last;
-        if last.number.try_get_value() != Some(self.number) {
+    /// Whether the visitor has made no other request since. Only then may its outcome change what the form shows.
+    pub fn is_last(&self) -> bool {
+        self.last.number.try_get_value() == Some(self.number)
+    }
+
+    /// Returns the options with which to send the write, so that its outcome can be followed. Pass its result to [`Self::finish`].
+    pub fn follow(&self, options: CallOptions) -> CallOptions {
+        let (last, number) = (self.last, self.number);
+        last.order.try_update(|order| {
+            order.on_sent(SentWrite {
+                number,
+                key: self.request.key.clone(),
+                label: self.request.label.clone(),
+                progress: Progress::Waiting,
+            })
+        });
+        if !self.is_last() {
             return options;
         }
         last.action.keep_open_failure();
@@ -168,17 +200,49 @@ impl Begun {
             last.set_outcome(Some(WriteOutcome::Unknown(Missing::Logs)));
             return options;
         };
-        let key = last.request.get_untracked().map(|request| request.key);
-        let on_outcome = move |outcome| last.set_outcome(Some(outcome));
-        let ticket = Some(control.outcomes.follow(key.unwrap_or_default(), on_outcome));
+        let on_outcome = move |outcome| {
+            match outcome {
+                WriteOutcome::Committed { index, effect } => {
+                    let has_effect = effect == Some(true);
+                    last.set_progress(number, Progress::Answered { index, has_effect });
+                }
+                WriteOutcome::Discarded(_) => last.set_progress(number, Progress::Failed),
+                WriteOutcome::Open(_) | WriteOutcome::Unknown(_) => {}
+            }
+            last.set_outcome(Some(outcome));
+        };
+        let ticket = Some(
+            control
+                .outcomes
+                .follow(self.request.key.clone(), on_outcome),
+        );
         last.ticket.set_value(ticket);
         CallOptions { ticket, ..options }
     }
+
+    pub fn finish(&self, result: &Result<Written, ApiError>) {
+        let progress = match result {
+            Ok(written) => Progress::Answered {
+                index: written.index,
+                has_effect: written.effect,
+            },
+            Err(error) if error.says_nothing_happened() => Progress::Failed,
+            Err(_) => Progress::Unanswered,
+        };
+        self.last.set_progress(self.number, progress);
+    }
 }
 
-/// The result of the last request, below a heading that names the request.
+/// The result of the last request, below a heading that names the request. A warning follows if an earlier write came after it.
 #[component]
 pub fn RequestResult(last: LastRequest) -> impl IntoView {
     let title = Memo::new(move |_| last.title());
-    view! { <ActionMessage action=last.action hook="result" title /> }
+    let reordering = Memo::new(move |_| last.order.read().reordering());
+    let claims = move || Some(format!("certain={}", reordering.get()?.indexes.is_some()));
+    view! {
+        <ActionMessage action=last.action hook="result" title />
+        <p class="reordered" role="status" data-testid="write-order" data-claims=claims>
+            {move || reordering.get().map(|found| visible_text::sentence(&found.sentence()))}
+        </p>
+    }
 }

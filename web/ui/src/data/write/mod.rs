@@ -69,10 +69,11 @@ pub fn Write(
         last: LastRequest::new(client, shown, action),
         typed,
         unanswered: RwSignal::new(None),
+        edited: StoredValue::new(None),
         deletes: RwSignal::default(),
         remark: RwSignal::new(None),
     };
-    form.end_undo_when_discarded();
+    form.follow_late_outcomes();
     let next_example = move || {
         if let Some(next) = a_value.advance() {
             value.set(next.to_owned());
@@ -123,6 +124,10 @@ pub fn Write(
             action.forget_result();
             form.remark.set(pair.remark());
             focus_at_end(value_field, &pair.value);
+            // The remark says that a value of the past replaces the present one.
+            let original = (pair.key.clone(), pair.value.clone());
+            form.edited
+                .set_value((!pair.is_from_past).then_some(original));
             key.set(pair.key);
             value.set(pair.value);
         }
