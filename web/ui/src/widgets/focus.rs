@@ -16,6 +16,7 @@ use view_model::navigation::control::Control;
 /// Distance between an element that is scrolled into view and the edge.
 const MARGIN: f64 = 24.0;
 const LOOK_EVERY: Duration = Duration::from_millis(500);
+const MENU_CONTROLS: &str = ".menu :is(button, a, input, select, textarea)";
 
 /// Focuses an element if it exists. A failure is only logged to the console.
 pub fn focus(element: Option<&impl AsRef<HtmlElement>>) {
@@ -86,13 +87,14 @@ pub fn is_lost() -> bool {
 /// Call this before the map is drawn anew. The button that replaces the focused one then gets the focus.
 pub fn keep_on_map() {
     if let Ok(Some(focused)) = document().query_selector(".ring :focus") {
-        request_animation_frame(move || _ = is_lost() && focus_replacement(&focused));
+        request_animation_frame(move || _ = is_lost() && focus_replacement(&focused, ".ring"));
     }
 }
 
-fn focus_replacement(old: &Element) -> bool {
+/// Focuses the element with the same test id in the part of the page that `within` selects.
+fn focus_replacement(old: &Element, within: &str) -> bool {
     let test_id = old.get_attribute("data-testid").unwrap_or_default();
-    focus_first(&format!(".ring {}", selector_of_id(&test_id)))
+    focus_shown(&format!("{within} {}", selector_of_id(&test_id)))
 }
 
 /// The element that last had the focus, and what surrounds it.
@@ -101,6 +103,8 @@ struct Held {
     element: HtmlElement,
     /// Its card or menu.
     card: Option<Element>,
+    /// The controls of its menu: first those that follow it, then those before it, the nearest first.
+    neighbours: Vec<Element>,
     section: Option<Element>,
     /// How far the page was scrolled when the element was last in view.
     seen_at: Option<f64>,
@@ -110,6 +114,7 @@ type LastHeld = StoredValue<Option<Held>, LocalStorage>;
 
 /// Keeps the focus on the page and in view, however the page changes with the cluster.
 ///
+/// If a menu's focused item disappears, its replacement or its neighbour gets the focus.
 /// If the focused element disappears together with its surroundings, the next thing around it gets
 /// the focus: the card or menu, or the heading of that section. For example, a node's card disappears when
 /// the node is wiped. If something above the focused element grows, such as a new leader's card,
@@ -123,6 +128,7 @@ pub fn keep(status: RwSignal<Status>) {
             let around = |selector| element.closest(selector).ok().flatten();
             Held {
                 card: around(".menu, [id^=card-]"),
+                neighbours: neighbours(&element),
                 section: around("section"),
                 seen_at: None,
                 element,
@@ -136,6 +142,16 @@ pub fn keep(status: RwSignal<Status>) {
     });
     // Buttons also disappear while no status changes, and not all browsers tell.
     set_interval(move || look(held), LOOK_EVERY);
+}
+
+fn neighbours(element: &Element) -> Vec<Element> {
+    let mut controls = super::highlight::all(MENU_CONTROLS);
+    let Some(position) = controls.iter().position(|control| control == element) else {
+        return Vec::new();
+    };
+    controls[..position].reverse();
+    controls.rotate_left(position);
+    controls
 }
 
 /// Waits until the page is drawn. Only then has the browser scrolled to a newly focused element,
@@ -170,8 +186,11 @@ fn restore(last: Held) {
         // The user clicked on an empty part of the page to remove the focus.
         return;
     }
+    let has_menu_kept_it = last.card.as_ref().is_some_and(drawn)
+        && (focus_replacement(&last.element, ".menu")
+            || focus_element(last.neighbours.into_iter().find(drawn)));
     // The map is drawn anew when the network splits or heals.
-    if focus_replacement(&last.element) {
+    if has_menu_kept_it || focus_replacement(&last.element, ".ring") {
         return;
     }
     let title = last.section.filter(drawn);
