@@ -180,20 +180,6 @@ function showClosed() {
   document.title = "Closed · tabraft";
 }
 
-/// The usual limit for a double click. A new tab can interrupt one, and then the browser counts two single clicks.
-const DOUBLE_CLICK_MS = 500;
-let lastClick;
-// A double click on a link opens one tab.
-addEventListener("click", (event) => {
-  const link = event.target.closest?.("a[target=_blank]");
-  if (!link) return;
-  if (link === lastClick?.link && (event.detail > 1 || event.timeStamp - lastClick.atMs < DOUBLE_CLICK_MS)) {
-    event.preventDefault();
-    event.stopPropagation();
-  }
-  lastClick = { link, atMs: event.timeStamp };
-}, true);
-
 if (/^\?closed(&|$)/.test(location.search)) {
   showClosed();
 } else {

@@ -44,7 +44,7 @@
     const changed = new Set();
     for (const { type, target, removedNodes, addedNodes } of records) {
       // These belong to the page's scripts, not to its program.
-      if ((target.closest ? target : target.parentNode)?.closest?.("#hosting, #version")) continue;
+      if ((target.closest ? target : target.parentNode)?.closest?.("#hosting, #version, #click-note")) continue;
       if (type === "characterData") {
         changed.add(home.get(target) ?? target.parentNode);
         continue;

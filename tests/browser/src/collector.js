@@ -50,6 +50,9 @@
   Storage.prototype.getItem = function (key) {
     return key === "tabraft.replays" && !harness.replays ? "off" : getItem.call(this, key);
   };
+  // A test clicks sooner after a change than a person could. So the page must take each click as meant, unless the test
+  // has called `Tab::click_like_a_person`. This listener runs before the page's own.
+  addEventListener("click", (event) => event.isTrusted && !harness.isPerson && dispatchEvent(new Event("tabraftaim")), true);
   // `send` works even if the page has replaced `fetch`. When `closing` is set, nothing more is reported,
   // because the errors of a closing page mean nothing.
   globalThis.harness = { channels, send, started: [], loads: {} };

@@ -276,12 +276,34 @@ impl Tab {
         Ok(chain.click().perform().await?)
     }
 
+    /// Presses or releases the mouse button where the pointer is.
+    pub async fn hold_mouse_button(&self, is_down: bool) -> Result<()> {
+        let driver = self.in_front().await?;
+        let chain = driver.action_chain_with_delay(Some(Duration::ZERO), None);
+        let chain = if is_down {
+            chain.click_and_hold()
+        } else {
+            chain.release()
+        };
+        Ok(chain.perform().await?)
+    }
+
+    /// From now on, the page drops the clicks that a person wouldn't have meant. Otherwise it takes all clicks of a test.
+    pub async fn click_like_a_person(&self) -> Result<()> {
+        self.execute("harness.isPerson = true").await.map(drop)
+    }
+
     pub async fn double_click(&self, name: &str) -> Result<()> {
+        self.execute("dispatchEvent(new Event('tabraftaim'))")
+            .await?;
+        self.click_like_a_person().await?;
         self.bring_to_rest(name).await?;
         let driver = self.browser.driver_at(&self.window).await?;
         let element = Self::element(&driver, name).await?;
         let chain = driver.action_chain_with_delay(Some(Duration::ZERO), None);
-        Ok(chain.double_click_element(&element).perform().await?)
+        chain.double_click_element(&element).perform().await?;
+        drop(driver);
+        self.execute("harness.isPerson = false").await.map(drop)
     }
 
     /// Puts a finger on the first of these places, moves it to the others, and lifts it. A place is an element and a

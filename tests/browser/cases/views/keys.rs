@@ -90,13 +90,6 @@ pub async fn rows_stay_while_the_list_is_in_use(case: &Case) -> Result<()> {
     tab.execute("document.querySelector('.answer').style.height = ''")
         .await?;
 
-    // If the whole page moves by a row, the click isn't meant for the key that is now under the pointer.
-    tab.execute("document.querySelector('.recent ul').style.translate = '0 -1.5rem'")
-        .await?;
-    tab.click_in_place().await?;
-    tab.says("key-remark", "“b”").await?;
-    tab.ensure_value("b", "2").await?;
-
     tab.focus("get").await?;
     tab.point_at("get").await?;
     lists("new,b,c").await
@@ -158,4 +151,29 @@ pub async fn a_delete_can_be_undone(case: &Case) -> Result<()> {
     // This write is sent after the read was answered, so it also follows any delete.
     tab.put("later", "1").await?;
     tab.ensure_value("blob", "my draft").await
+}
+
+/// An edit doesn't replace a value that was written after the row was copied, unless the visitor chooses that.
+pub async fn an_edit_keeps_a_newer_value(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    let append = async |text: &str, claim: &str| {
+        tab.type_keys(text).await?;
+        tab.press_key(Key::Enter).await?;
+        tab.says("result", text).await?;
+        tab.claims("result", claim).await
+    };
+    tab.put("list", "milk").await?;
+    tab.press("edit-key-list").await?;
+    tab.until_focused("value").await?;
+    // The visitor's own edits don't count as newer values.
+    append("1", "unchanged=false").await?;
+    append("2", "unchanged=false").await?;
+
+    tab.put("list", "tea").await?;
+    append("3", "Done").await?;
+    tab.ensure_value("list", "tea").await?;
+    tab.claims("result", "unchanged=true").await?;
+    tab.press("result/told-next").await?;
+    tab.claims("result", "unchanged=false").await?;
+    tab.ensure_value("list", "milk123").await
 }

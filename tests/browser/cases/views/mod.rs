@@ -1,6 +1,7 @@
 //! What the page shows of a cluster, and its controls.
 
 pub mod cards;
+pub mod clicks;
 pub mod controls;
 pub mod diagram;
 pub mod first_visit;
@@ -38,6 +39,10 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, keys::editing_changes_only_what_was_typed).quick(),
     entry!(CHROMIUM of BOTH, keys::rows_stay_while_the_list_is_in_use).quick(),
     entry!(CHROMIUM of ALL, keys::a_delete_can_be_undone).quick(),
+    entry!(CHROMIUM, keys::an_edit_keeps_a_newer_value).quick(),
+    entry!(CHROMIUM, clicks::a_double_click_acts_once).quick(),
+    entry!(CHROMIUM, clicks::a_changed_button_does_nothing),
+    entry!(CHROMIUM, clicks::a_moved_row_does_nothing).quick(),
     entry!(CHROMIUM, controls::a_follower_needs_a_snapshot),
     // WebKit's driver doesn't show its second tab, which then draws no map.
     entry!(CHROMIUM of BOTH, controls::disk_faults_show).quick(),
@@ -74,6 +79,16 @@ pub const CASES: &[Entry] = &[
     )
     .waiting(),
     entry!(CHROMIUM, write_outcomes::a_nodes_view_follows_its_write),
+    entry!(CHROMIUM, write_outcomes::an_overtaken_write_is_reported),
+    entry!(
+        CHROMIUM,
+        write_outcomes::a_discarded_delete_leaves_an_earlier_undo
+    ),
+    entry!(
+        CHROMIUM,
+        write_outcomes::an_answer_settles_only_its_own_write
+    ),
+    entry!(CHROMIUM, node_menu::a_changing_menu_keeps_the_focus).quick(),
     entry!(CHROMIUM of ALL, node_menu::submenus_replace_the_list).quick(),
     entry!(CHROMIUM, node_menu::lessons_lead_through_submenus),
     entry!(CHROMIUM, network_split::walls),

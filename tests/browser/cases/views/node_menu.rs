@@ -12,6 +12,8 @@ const DOUBLE_TAP: &str = "
     const { x, y, height } = opener.getBoundingClientRect();
     const place = { clientX: x + 30, clientY: y + height / 2, detail: 1, bubbles: true, cancelable: true };
     const [first, second] = [0, 1].map(() => new MouseEvent('click', place));
+    dispatchEvent(new Event('tabraftaim'));
+    opener.dispatchEvent(new PointerEvent('pointerdown', { pointerType: 'touch' }));
     opener.dispatchEvent(first);
     while (opener.offsetWidth) await new Promise((done) => setTimeout(done));
     const item = document.elementFromPoint(place.clientX, place.clientY).closest('.menu-item');
@@ -68,4 +70,51 @@ pub async fn lessons_lead_through_submenus(case: &Case) -> Result<()> {
         tab.until(&format!("{found} === '{highlighted}'")).await?;
     }
     Ok(())
+}
+
+/// While the cluster changes an open menu, the focus stays on its item or moves to a neighbour, and the arrow keys keep working.
+pub async fn a_changing_menu_keeps_the_focus(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    let leader = tab.healthy(3).await?;
+    let id = leader % 3 + 1;
+    let transfer = format!("transfer-{id}");
+    let focus_moves_on = async || {
+        tab.until(
+            "document.activeElement !== harness.old && document.activeElement !== document.body",
+        )
+        .await?;
+        tab.query::<String>("return document.activeElement.dataset.testid ?? ''")
+            .await
+    };
+    let remember_focus = "harness.old = document.activeElement";
+    tab.press(&format!("map-open-{id}")).await?;
+    tab.until_focused("map-menu-close").await?;
+
+    // The item is gone.
+    tab.until(&format!("the('{transfer}')")).await?;
+    tab.focus(&transfer).await?;
+    tab.execute(remember_focus).await?;
+    tab.call("transferLeader", json!([id])).await?;
+    let focused = focus_moves_on().await?;
+    ensure!(
+        focused.starts_with("open-tab") || focused == "put-here",
+        "the focus is on `{focused}`"
+    );
+    tab.press_key(Key::Home).await?;
+    tab.until_focused(&format!("crash-{id}")).await?;
+
+    // The item is drawn again, with another explanation.
+    tab.focus("put-here").await?;
+    tab.execute(remember_focus).await?;
+    tab.call("transferLeader", json!([leader])).await?;
+    let focused = focus_moves_on().await?;
+    ensure!(focused == "put-here", "the focus is on `{focused}`");
+
+    // A new member doesn't close the submenu.
+    tab.press(&format!("break-list-{id}")).await?;
+    tab.until_focused("menu-back").await?;
+    tab.add_node(None, true).await?;
+    tab.until("the('map-open-4')").await?;
+    tab.until("the('menu-back').offsetWidth").await?;
+    tab.until_focused("menu-back").await
 }

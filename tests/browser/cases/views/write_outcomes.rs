@@ -105,3 +105,75 @@ pub async fn an_open_call_defers_the_cancellation(case: &Case) -> Result<()> {
     tab.ensure_value("city", if is_discarded { "Rome" } else { "Oslo" })
         .await
 }
+
+/// A write waits in a paused follower, and is committed after the form's next write to that key. The form says so.
+pub async fn an_overtaken_write_is_reported(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    let follower = tab.healthy(3).await? % 3 + 1;
+    tab.press_put().await?;
+    tab.call("pause", json!([follower])).await?;
+    tab.choose("write-from", &follower.to_string()).await?;
+    // One script does all this, because the first write times out after 5 seconds. The form's examples are the values.
+    let write_twice = "const the = (id) => document.querySelector(`[data-testid=${id}]`);
+        const turn = () => new Promise((done) => setTimeout(done, 10));
+        for (const id of ['put', 'write-routed', 'put']) the(id).click(), await turn();
+        while (the('result').dataset.claims.startsWith('Waiting')) await turn();
+        const claims = the('write-order')?.dataset.claims;
+        await tabraft.resume(args);
+        return claims ?? ''";
+    let before_answer: String = tab.eval(write_twice, json!(follower)).await?;
+    tab.until("await tabraft.get('greeting') === 'hola'")
+        .await?;
+    tab.says("result", "greeting = ciao").await?;
+    ensure!(before_answer == "certain=false", "the form gave no warning");
+    tab.claims("write-order", "certain=true").await?;
+    tab.says_all("write-order", &["greeting = hola", "greeting = ciao"])
+        .await?;
+    tab.press_put().await?;
+    tab.until("!the('write-order').textContent").await
+}
+
+/// A delete that is discarded doesn't take away the offer to undo an earlier delete of the same key.
+pub async fn a_discarded_delete_leaves_an_earlier_undo(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&check_quorum=off").await?;
+    let old = tab.healthy(3).await?;
+    tab.put("city", "Oslo").await?;
+    tab.fill("key", "city").await?;
+    tab.press("delete").await?;
+    tab.says("undo-delete", "city").await?;
+    tab.isolate(old, 3).await?;
+    tab.choose("write-from", &old.to_string()).await?;
+    tab.press("delete").await?;
+    tab.fails("result", "TIMEOUT").await?;
+    tab.call("heal", json!([])).await?;
+    tab.says("result", "was discarded").await?;
+    let is_hidden: bool = tab.property("undo-delete", "hidden").await?;
+    ensure!(!is_hidden, "the first delete can't be undone");
+    tab.press("undo-delete").await?;
+    tab.until("await tabraft.get('city') === 'Oslo'").await
+}
+
+/// The answer to a write doesn't settle a later write with the same text, which can still be sent again.
+pub async fn an_answer_settles_only_its_own_write(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&rules=paper").await?;
+    let leader = tab.healthy(3).await?;
+    let follower = leader % 3 + 1;
+    tab.fill("value", "same").await?;
+    tab.press_put().await?;
+    tab.call("pause", json!([follower])).await?;
+    tab.reveal("write-from").await?;
+    tab.until("the('write-from')").await?;
+    // The first write goes to the leader, and the second one waits in the paused node.
+    let write_twice = "const the = (id) => document.querySelector(`[data-testid=${id}]`);
+        the('key').value = 'twice';
+        the('key').dispatchEvent(new Event('input', { bubbles: true }));
+        the('put').click();
+        the('write-from').value = args;
+        the('write-from').dispatchEvent(new Event('change', { bubbles: true }));
+        the('put').click()";
+    tab.run(write_twice, json!(follower)).await?;
+    tab.until("await tabraft.get('twice') === 'same'").await?;
+    let is_hidden: bool = tab.property("send-again", "hidden").await?;
+    ensure!(!is_hidden, "the second write can't be sent again");
+    Ok(())
+}

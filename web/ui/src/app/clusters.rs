@@ -17,7 +17,6 @@ use crate::state::navigation::Navigation;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_control;
-use crate::widgets::input::guard_double_clicks;
 use crate::widgets::program::Later;
 use client::page::{address, clusters, stored_settings};
 use model::Change;
@@ -82,7 +81,6 @@ pub fn Clusters(
                 role="dialog"
                 aria-label="Cluster"
                 hidden=move || !is_open.get()
-                on:click:capture=guard_double_clicks()
             >
                 <Later or=is_open>
                     <ClusterActions client shown controls guide actions is_open />

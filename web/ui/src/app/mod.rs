@@ -31,7 +31,6 @@ use crate::panels::room::RoomBar;
 use crate::state::live::Client;
 use crate::state::navigation::Navigation;
 use crate::state::shown;
-use crate::widgets;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::program;
 use crate::widgets::program::Later;
@@ -120,7 +119,7 @@ fn ClusterPage(app: AppState) -> impl IntoView {
         {room.map(|room| view! { <RoomBar shown room /> })}
         <WindowBar controls />
         <RunBar player />
-        <Later>{untrack(|| shown::heartbeats::sample(client, shown))}{widgets::input::guard_behind_dialogs()}</Later>
+        <Later>{untrack(|| shown::heartbeats::sample(client, shown))}</Later>
         <Lab app below_map />
         {(capabilities.control && !shown.is_puzzle).then(|| view! { <Learn guide client shown /> })}
         <Show when=all>

@@ -13,7 +13,6 @@ use view_model::text::figures::{count, grouped};
 use crate::state::live::Client;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_first;
-use crate::widgets::input::once_per_click;
 use crate::widgets::size::{rem, size_of};
 use crate::widgets::styled::Styled;
 
@@ -57,7 +56,7 @@ fn Panel(client: Client, board: Memo<Board>, lesson: RwSignal<Option<String>>) -
             close();
         }
     });
-    let move_node = move || {
+    let move_node = move |_| {
         action.run(async move {
             let (control, host) = (
                 client.cluster().control()?,
@@ -96,7 +95,7 @@ fn Panel(client: Client, board: Memo<Board>, lesson: RwSignal<Option<String>>) -
                     class="move-node"
                     data-testid="endurance-move"
                     hidden=move || board.read().stage != Stage::Writing
-                    on:click=once_per_click(move_node)
+                    on:click=move_node
                 >
                     "Move a node to a new tab"
                 </button>

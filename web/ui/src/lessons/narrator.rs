@@ -61,6 +61,7 @@ pub fn Narrator(shown: Shown) -> impl IntoView {
                     type="button"
                     data-testid="replay-back"
                     aria-disabled=move || (number() == 1).then_some("true")
+                    data-repeats
                     on:click=move |_| replay.send(ReplayInput::Step(-1))
                 >
                     "Back"
@@ -70,6 +71,7 @@ pub fn Narrator(shown: Shown) -> impl IntoView {
                     class:main=is_on
                     type="button"
                     data-testid="replay-next"
+                    data-repeats
                     on:click=move |_| replay.send(ReplayInput::Step(1))
                 >
                     {move || if number() < count() { "Next" } else { "Done" }}

@@ -409,13 +409,8 @@ fn Buttons(session: Session, hints: RwSignal<usize>) -> impl IntoView {
         session.copy_solution(won);
     };
     let next = Memo::new(move |_| session.next());
-    let go_on = move |event: leptos::ev::MouseEvent| {
-        let next = next.get_untracked();
-        // Quick clicks through the moves must not skip the outcome.
-        if event.detail() < 2 || matches!(next, Next::Move(_)) {
-            session.go_on(next);
-        }
-    };
+    // Quick clicks through the moves must not skip the outcome.
+    let has_moves = move || matches!(next.get(), Next::Move(_));
     let words = move || match next.get() {
         Next::Move(_) => ("puzzle-step", "Next move"),
         Next::Replay => ("puzzle-replay", "Replay with the rule"),
@@ -428,7 +423,7 @@ fn Buttons(session: Session, hints: RwSignal<usize>) -> impl IntoView {
     let is_playing = move || game.with(|game| game.win.is_none() && !game.is_rule_restored);
     view! {
         <div class="buttons">
-            <button type="button" data-testid="puzzle-undo" on:click=move |_| session.undo()>
+            <button type="button" data-testid="puzzle-undo" data-repeats on:click=move |_| session.undo()>
                 "Undo"
             </button>
             <button type="button" data-testid="puzzle-reset" on:click=move |_| session.start_over()>
@@ -438,6 +433,7 @@ fn Buttons(session: Session, hints: RwSignal<usize>) -> impl IntoView {
                 type="button"
                 data-testid="puzzle-hint"
                 hidden=move || !is_playing()
+                data-repeats
                 on:click=move |_| hints.update(|count| *count = *count % game.read_untracked().hints.len() + 1)
             >
                 "Hint"
@@ -459,7 +455,8 @@ fn Buttons(session: Session, hints: RwSignal<usize>) -> impl IntoView {
                 type="button"
                 data-testid=move || words().0
                 aria-disabled=move || (is_idle() && session.course.read().is_none()).to_string()
-                on:click=go_on
+                data-repeats=has_moves
+                on:click=move |_| session.go_on(next.get_untracked())
             >
                 {move || words().1}
             </button>

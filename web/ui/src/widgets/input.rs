@@ -1,9 +1,7 @@
-//! What several handlers of keys and pointers need.
+//! What several handlers of keys and pointers need. `www/clicks.js` drops the clicks that a visitor didn't mean.
 
-use std::cell::Cell;
-
-use leptos::prelude::{event_target, window};
-use leptos::web_sys::{Element, KeyboardEvent, MouseEvent, PointerEvent};
+use leptos::prelude::window;
+use leptos::web_sys::{Element, KeyboardEvent, PointerEvent};
 use wasm_bindgen::prelude::*;
 
 /// Whether Ctrl, Alt or Meta is held. Such keys belong to the browser.
@@ -42,54 +40,6 @@ pub fn on_escape(close: impl Fn()) -> impl Fn(KeyboardEvent) {
             close();
         }
     }
-}
-
-/// A capturing handler of clicks. It drops the rest of a double click if the first click has put another button
-/// under the pointer, or has changed the button's label.
-pub fn guard_double_clicks() -> impl FnMut(MouseEvent) {
-    let mut first = None;
-    move |event| {
-        let button = event_target::<Element>(&event)
-            .closest("button, a, label")
-            .ok()
-            .flatten();
-        let pressed = button.map(|button| (button.text_content(), button));
-        if event.detail() < 2 {
-            first = pressed;
-        } else if pressed.is_some() && pressed != first {
-            event.prevent_default();
-            event.stop_propagation();
-        }
-    }
-}
-
-/// A handler of clicks that acts once for a double click.
-pub fn once_per_click(act: impl Fn()) -> impl Fn(MouseEvent) {
-    move |event| {
-        if event.detail() < 2 {
-            act();
-        }
-    }
-}
-
-/// From now on, drops the rest of a double click whose first click has closed a dialog, a menu or a panel. It would press what lay behind.
-pub fn guard_behind_dialogs() {
-    let began_inside = Cell::new(false);
-    let guard = Closure::<dyn Fn(MouseEvent)>::new(move |event: MouseEvent| {
-        let is_inside = matches!(
-            event_target::<Element>(&event).closest("dialog, .menu, .panel"),
-            Ok(Some(_))
-        );
-        if event.detail() < 2 {
-            began_inside.set(is_inside);
-        } else if began_inside.get() && !is_inside {
-            event.prevent_default();
-            event.stop_propagation();
-        }
-    });
-    let guard = guard.into_js_value();
-    // Adding a listener doesn't throw.
-    _ = window().add_event_listener_with_callback_and_bool("click", guard.unchecked_ref(), true);
 }
 
 /// Keeps the pointer's events coming while it is dragged outside of the element.

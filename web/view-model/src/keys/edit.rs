@@ -33,8 +33,6 @@ pub enum Obstacle {
     CarriageReturn,
     /// The row is from the past, and its text isn't enough to know the stored bytes.
     NotRecorded,
-    /// The row has moved under the pointer, so the visitor has aimed at another key.
-    HasMoved,
 }
 
 impl Obstacle {
@@ -53,9 +51,6 @@ impl Obstacle {
             ),
             Self::CarriageReturn => format!(
                 "The value of {key} has a carriage return that the form would change. {replace}"
-            ),
-            Self::HasMoved => format!(
-                "The list has moved under your pointer, so nothing was deleted. To delete {key}, press Delete again."
             ),
             Self::NotRecorded => format!(
                 "The recording doesn't have the exact value of {key}. Go back to the present to edit this key."

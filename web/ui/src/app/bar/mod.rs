@@ -15,7 +15,6 @@ use crate::state::shown::Shown;
 use crate::state::shown::as_of::AsOf;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_where_it_is;
-use crate::widgets::input::once_per_click;
 use crate::widgets::time::time_of_day;
 use view_model::summary::{Badge, Claim, Help, Summary};
 
@@ -163,7 +162,7 @@ pub fn Remedy(
         }
         button.set_hidden(idle);
     });
-    let act = move || {
+    let act = move |_| {
         if let Some(help) = help.get_untracked() {
             controls.help(action, help);
         }
@@ -177,7 +176,7 @@ pub fn Remedy(
             data-testid="help"
             data-claims=claims
             node_ref=button
-            on:click=once_per_click(act)
+            on:click=act
         >
             {label}
         </button>

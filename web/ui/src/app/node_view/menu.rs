@@ -9,7 +9,6 @@ use crate::cluster::controls::actions::Actions;
 use crate::cluster::controls::node_menu::NodeActions;
 use crate::state::navigation::Navigation;
 use crate::widgets::action::ActionStatus;
-use crate::widgets::input::guard_double_clicks;
 use view_model::navigation::control::Control;
 use view_model::navigation::open::Menu;
 
@@ -43,7 +42,6 @@ pub fn NodeMenu(node: NodeControls, below: ActionStatus) -> impl IntoView {
                 class="menu over-map node-menu"
                 role="dialog"
                 aria-label=format!("Node {id}")
-                on:click:capture=guard_double_clicks()
                 on:focusout=close_if_left
             >
                 <NodeActions node actions=Actions::new(below) />

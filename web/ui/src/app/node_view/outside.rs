@@ -13,7 +13,6 @@ use crate::state::navigation::Navigation;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::{focus_shown, focus_where_it_is, is_lost};
-use crate::widgets::input::once_per_click;
 use model::experiments::ledger::Ledger;
 use view_model::navigation::result::SideResult;
 use view_model::node_view::outside::{headline, next_step};
@@ -83,7 +82,7 @@ pub fn Outside(
         ActionStatus::passing().until_any_action(),
         NodeRef::<html::P>::new(),
     );
-    let change_setting = move || {
+    let change_setting = move |_| {
         if let Some((_, change)) = setting_button.get_untracked() {
             // The button is about to disappear.
             focus_where_it_is(words.get_untracked().as_ref());
@@ -105,7 +104,7 @@ pub fn Outside(
                             type="button"
                             data-testid="skip-suggestion"
                             title="Shows the next suggestion"
-                            on:click=once_per_click(move || suggestions.advance())
+                            on:click=move |_| suggestions.advance()
                         >
                             "Skip"
                         </button>
@@ -117,7 +116,7 @@ pub fn Outside(
                         class="primary"
                         type="button"
                         data-testid="suggested-setting"
-                        on:click=once_per_click(change_setting)
+                        on:click=change_setting
                     >
                         {move || setting_button.get().map(|(label, _)| label)}
                     </button>

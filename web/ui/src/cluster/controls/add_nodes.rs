@@ -4,7 +4,6 @@ use leptos::prelude::*;
 
 use super::Controls;
 use super::actions::Actions;
-use crate::widgets::input::once_per_click;
 use model::cluster::membership::Goal;
 use model::{ApiError, Code};
 use view_model::navigation::open::Menu;
@@ -37,11 +36,11 @@ pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
             type="button"
             data-testid="add-node"
             title="It copies the data as a learner, then becomes a voter"
-            on:click=once_per_click(move || add(false))
+            on:click=move |_| add(false)
         >
             "Add a node"
         </button>
-        <button type="button" data-testid="add-learner" on:click=once_per_click(move || add(true))>
+        <button type="button" data-testid="add-learner" on:click=move |_| add(true)>
             "Add a learner"
             <small>"it has no vote"</small>
         </button>

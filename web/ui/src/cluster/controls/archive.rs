@@ -15,7 +15,6 @@ use super::question::Question;
 use crate::state::live::archive::RECORDS;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_control;
-use crate::widgets::input::once_per_click;
 use crate::widgets::visible_text::data;
 use view_model::navigation::control::Control;
 
@@ -41,7 +40,7 @@ impl Controls {
 #[component]
 pub fn BreakButton(controls: Controls, action: ActionStatus, hook: &'static str) -> impl IntoView {
     let is_broken = move || controls.archive_state() == ArchiveState::Broken;
-    let toggle = move || {
+    let toggle = move |_| {
         action.run(async move {
             controls
                 .client
@@ -59,7 +58,7 @@ pub fn BreakButton(controls: Controls, action: ActionStatus, hook: &'static str)
             type="button"
             data-testid=hook
             title="A broken archive keeps its data, but no node can reach it"
-            on:click=once_per_click(toggle)
+            on:click=toggle
         >
             {move || if is_broken() { "Repair" } else { "Break" }}
         </button>
@@ -167,6 +166,7 @@ pub fn ArchiveMenu(controls: Controls, action: ActionStatus) -> impl IntoView {
             <button
                 type="button"
                 hidden=move || keys() <= PAIRS_MAX as u64
+                data-repeats
                 on:click=move |_| {
                     let skip = next_skip().or(Some(0));
                     query.write().skip_pairs = skip;
@@ -179,6 +179,7 @@ pub fn ArchiveMenu(controls: Controls, action: ActionStatus) -> impl IntoView {
             <button
                 type="button"
                 hidden=move || older().or(query.get().before).is_none()
+                data-repeats
                 on:click=move |_| query.write().before = older()
             >
                 {move || if older().is_some() { "Older entries" } else { "Newest entries" }}

@@ -1,6 +1,5 @@
 //! The buttons on a node's card and in its view: what makes it fail, or what brings it back.
 
-use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
 use super::sides::SideChange;
@@ -159,36 +158,19 @@ fn row<const N: usize>(
     };
     // Each stays the same element, so that it keeps the focus.
     let button = move |place: usize| {
-        // A new tab interrupts a double click, so the browser doesn't count it as one. Such a button stays until the pointer leaves.
-        let held = RwSignal::new(None::<Button>);
-        let is_spent = move || {
-            held.get()
-                .is_some_and(|held| Some(held) != buttons.get()[place])
-        };
-        let words = move || held.get().or(buttons.get()[place]).map(Button::words);
-        let click = move |event: MouseEvent| {
-            if let Some(button) =
-                buttons.get_untracked()[place].filter(|_| event.detail() < 2 && !untrack(is_spent))
-            {
-                let opens_tab = matches!(
-                    button,
-                    Button::Reopen | Button::ReopenWindow | Button::Verb(Verb::OpenTab)
-                );
-                held.set((opens_tab && event.detail() == 1).then_some(button));
-                press(button);
-            }
-        };
+        let button = move || buttons.get()[place];
+        let words = move || button().map(Button::words);
+        let reopens = move || matches!(button(), Some(Button::Reopen | Button::ReopenWindow));
         view! {
             <button
                 type="button"
                 hidden=move || words().is_none()
                 data-testid=move || words().map(|(_, hook)| Control::of_node(hook, id).on_card().test_id())
-                class:reopen=move || matches!(buttons.get()[place], Some(Button::Reopen | Button::ReopenWindow))
-                class:pause=move || buttons.get()[place] == Some(Button::Verb(Verb::Pause))
+                class:reopen=reopens
+                class:pause=move || button() == Some(Button::Verb(Verb::Pause))
+                data-opens-tab=move || reopens() || button() == Some(Button::Verb(Verb::OpenTab))
                 aria-label=move || words().map(|(label, _)| format!("{label}: node {id}"))
-                aria-disabled=move || is_spent().then_some("true")
-                on:click=click
-                on:pointerleave=move |_| held.set(None)
+                on:click=move |_| _ = untrack(button).map(press)
             >
                 {move || words().map(|(label, _)| label)}
             </button>

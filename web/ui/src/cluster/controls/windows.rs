@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::Controls;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_control;
-use crate::widgets::input::{is_touch_screen, once_per_click};
+use crate::widgets::input::is_touch_screen;
 use client::control::windows::Windows;
 use model::ApiError;
 use model::cluster::windows::NODES;
@@ -25,9 +25,7 @@ impl Controls {
         action: ActionStatus,
         act: impl AsyncFn(&'static Windows) -> Result<(), ApiError> + Copy + 'static,
     ) -> impl Fn(leptos::ev::MouseEvent) {
-        once_per_click(move || {
-            action.run(async move { act(self.windows()?).await.map(|()| String::new()) })
-        })
+        move |_| action.run(async move { act(self.windows()?).await.map(|()| String::new()) })
     }
 
     pub fn is_in_lesson(self) -> bool {

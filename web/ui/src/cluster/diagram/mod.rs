@@ -170,6 +170,7 @@ pub fn Diagram(
                         type="button"
                         aria-label="Zoom out"
                         data-testid="diagram-out"
+                        data-repeats
                         on:click=move |_| _ = window.zoom_by(2.0)
                     >
                         "−"
@@ -178,6 +179,7 @@ pub fn Diagram(
                         type="button"
                         aria-label="Zoom in"
                         data-testid="diagram-in"
+                        data-repeats
                         on:click=move |_| _ = window.zoom_by(0.5)
                     >
                         "+"

@@ -69,6 +69,7 @@ pub fn Disk(
                         class="quiet"
                         type="button"
                         data-testid="older-records"
+                        data-repeats
                         on:click=older
                         hidden=move || wal.with(|wal| wal.older + wal.newer == 0)
                         aria-disabled=move || (!has_older()).then_some("true")
@@ -213,6 +214,7 @@ fn Snapshot(
                     class="quiet"
                     type="button"
                     data-testid="next-keys"
+                    data-repeats
                     on:click=turn
                     hidden=move || position.is_replay() || skipped() == 0 && is_at_end()
                 >

@@ -347,6 +347,7 @@ fn Indices(picture: Memo<Picture>, position: Position) -> impl IntoView {
                     type="button"
                     aria-label="Earlier indices"
                     data-testid="earlier-indices"
+                    data-repeats
                     on:click=earlier
                     aria-disabled=move || (axis.get().from <= 1).then_some("true")
                 >
@@ -358,6 +359,7 @@ fn Indices(picture: Memo<Picture>, position: Position) -> impl IntoView {
                     type="button"
                     aria-label="Later indices"
                     data-testid="later-indices"
+                    data-repeats
                     on:click=later
                     aria-disabled=move || axis.with(|axis| axis.last <= axis.to).then_some("true")
                 >

@@ -71,11 +71,12 @@ pub fn Entry(shown: Shown, selection: EntrySelection) -> impl IntoView {
                         type="button"
                         data-testid="entry-before"
                         aria-label="Previous entry"
+                        data-repeats
                         on:click=move |_| step(-1)
                     >
                         "‹"
                     </button>
-                    <button type="button" data-testid="entry-after" aria-label="Next entry" on:click=move |_| step(1)>
+                    <button type="button" data-testid="entry-after" aria-label="Next entry" data-repeats on:click=move |_| step(1)>
                         "›"
                     </button>
                     <button type="button" data-testid="entry-close" on:click=move |_| selection.close()>

@@ -64,6 +64,7 @@ pub fn InFlight(shown: Shown, ring: StoredValue<Ring>) -> impl IntoView {
                 type="button"
                 title=title.clone()
                 aria-label=title
+                aria-haspopup="dialog"
                 data-testid=format!("message-{id}")
                 hidden=move || label.read().is_none()
                 style:left=move || rem(middle().x)

@@ -19,7 +19,7 @@ use crate::state::shown::Shown;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::control::selector;
 use crate::widgets::focus::{focus, focus_first};
-use crate::widgets::input::{guard_double_clicks, on_escape};
+use crate::widgets::input::on_escape;
 use crate::widgets::size::{rem, scale};
 use model::protocol::simulated::Coming;
 use view_model::map::menu::room;
@@ -46,7 +46,8 @@ pub fn MapMenu(
     let navigation = Navigation::get();
     let forms = use_context::<MapForms>();
     let is_member = move |id: u64| shown.members.with(|all| all.contains(&id));
-    move || {
+    // A menu that is built again loses its focus, its submenu and what was typed into it.
+    let open = Memo::new(move |_| {
         let it = navigation
             .menu()
             .filter(|it| !shown.viewing.get() || matches!(it, Menu::Message(_)))?;
@@ -54,11 +55,13 @@ pub fn MapMenu(
             Menu::Node(id) => is_member(id),
             Menu::Row(id) => shown.ids.read().contains(&id),
             Menu::Link(a, b) => is_member(a) && is_member(b),
+            Menu::Archive => !shown.is_past(),
             _ => true,
         };
-        if !is_there {
-            return None;
-        }
+        is_there.then_some(it)
+    });
+    move || {
+        let it = open.get()?;
         let actions = Actions::new(below);
         let (title, inside) = match it {
             Menu::Node(id) | Menu::Row(id) => {
@@ -96,7 +99,6 @@ pub fn MapMenu(
             }
             // These open in the bar, or in a node's view.
             Menu::Clusters | Menu::Help | Menu::NodeView(_) => return None,
-            Menu::Archive if shown.is_past() => return None,
             Menu::Archive => (
                 "Inside the archive".to_owned(),
                 view! { <ArchiveMenu controls action=actions.inside /> }.into_any(),
@@ -200,7 +202,6 @@ fn Popover(title: String, it: Menu, redrawn: Trigger, children: Children) -> imp
             aria-label=label
             data-testid="map-menu"
             on:keydown=escape
-            on:click:capture=guard_double_clicks()
             style=("--x", length(|(pressed, _)| pressed.left))
             style=("--y", length(|(pressed, _)| pressed.top))
             style=("--left", length(|(_, room)| room.left))

@@ -139,6 +139,7 @@ fn Row(player: Player, client: Client, event: Arc<Event>, now: RwSignal<f64>) ->
                 class="bare"
                 type="button"
                 title=format!("{}: show this moment", exact(at))
+                data-live-label
                 on:click=move |_| player.look_at_event(&chosen)
             >
                 <time>{when}</time>

@@ -159,6 +159,7 @@ pub fn Transport(
                 data-testid=move || name(0)
                 aria-label=before
                 title=before
+                data-repeats
                 on:click=move |_| go(false)
             >
                 <Icon path=|| "M3 3h2v10H3zM13 3v10L6 8z" />
@@ -182,6 +183,7 @@ pub fn Transport(
                 aria-label=after
                 title=after
                 class:idle=is_present
+                data-repeats
                 on:click=move |_| go(true)
             >
                 <Icon path=|| "M11 3h2v10h-2zM3 3v10l7-5z" />

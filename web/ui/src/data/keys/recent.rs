@@ -5,13 +5,12 @@ use std::sync::Arc;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
-use leptos::web_sys::{FocusEvent, MouseEvent, Node, PointerEvent};
+use leptos::web_sys::{FocusEvent, Node};
 
 use crate::state::shown::Shown;
 use crate::state::shown::keys::KeySource;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::control::selector;
-use crate::widgets::input::once_per_click;
 use crate::widgets::reveal::go_to_later;
 use crate::widgets::signal::set_if_changed;
 use crate::widgets::visible_text;
@@ -39,10 +38,6 @@ pub struct KeyList {
     /// Whether the pointer or the focus is in the list. No row may move then.
     pub is_in_use: RwSignal<bool>,
 }
-
-/// The key on whose row the pointer has last moved. If a click hits another row, the page has moved under a resting pointer,
-/// for example because the status line has grown. `None` after the visitor has scrolled.
-type Aim = StoredValue<Option<String>>;
 
 #[component]
 pub fn RecentKeys(shown: Shown, source: KeySource, list: KeyList) -> impl IntoView {
@@ -90,11 +85,10 @@ pub fn RecentKeys(shown: Shown, source: KeySource, list: KeyList) -> impl IntoVi
             leader.or_else(last).map_or(0, |n| n.keys)
         })
     });
-    let aim = Aim::default();
     let item = move |key: String| {
         let own_key = key.clone();
         let row = Memo::new(move |_| newest.read().iter().find(|row| row.key == own_key).cloned());
-        view! { <KeyRow shown source key row aim pressed=list.pressed /> }
+        view! { <KeyRow shown source key row pressed=list.pressed /> }
     };
     view! {
         <section
@@ -122,7 +116,6 @@ pub fn RecentKeys(shown: Shown, source: KeySource, list: KeyList) -> impl IntoVi
                 on:pointerleave=move |_| on_pointer(false)
                 on:focusin=move |_| note_use(focused())
                 on:focusout=on_focus_out
-                on:wheel=move |_| aim.set_value(None)
             >
                 <For each=move || places.get().keys key=String::clone children=item />
                 <Show when=move || !places.read().test_keys.is_empty() && !shown.is_past()>
@@ -157,11 +150,8 @@ fn KeyRow(
     key: String,
     /// `None` if the key has left the list, and its row only keeps the others in their places.
     row: Memo<Option<Arc<Pair>>>,
-    aim: Aim,
     pressed: RwSignal<Option<KeyPress>>,
 ) -> impl IntoView {
-    let own_key = StoredValue::new(key.clone());
-    let take_aim = move || aim.set_value(Some(own_key.get_value()));
     let name = isolated(&invisible::plain(&key));
     let title = move || {
         let row = row.get()?;
@@ -179,30 +169,9 @@ fn KeyRow(
             ));
         }
     };
-    let edit =
-        once_per_click(move || tell_form(|row, stored| editable(row, stored).map(KeyPress::Edit)));
-    let delete = move |event: MouseEvent| {
-        let was_aimed_at = aim
-            .read_value()
-            .as_ref()
-            .is_none_or(|key| *key == *own_key.read_value());
-        // The keyboard counts no clicks, and the second click of a double click does nothing.
-        match event.detail() {
-            2.. => {}
-            1 if !was_aimed_at => {
-                take_aim();
-                tell_form(|_, _| Err(Obstacle::HasMoved));
-            }
-            _ => tell_form(|row, stored| {
-                key_of(row, stored).map(|key| KeyPress::Delete(key.to_owned()))
-            }),
-        }
-    };
-    // A finger doesn't move to its target.
-    let on_pointer_down = move |event: PointerEvent| {
-        if event.pointer_type() != "mouse" {
-            take_aim();
-        }
+    let edit = move |_| tell_form(|row, stored| editable(row, stored).map(KeyPress::Edit));
+    let delete = move |_| {
+        tell_form(|row, stored| key_of(row, stored).map(|key| KeyPress::Delete(key.to_owned())))
     };
     let is_gone = move || row.read().is_none();
     let disabled = move || is_gone().then_some("true");
@@ -218,12 +187,13 @@ fn KeyRow(
         None => view! { <small translate="yes">"no longer listed"</small> }.into_any(),
     };
     view! {
-        <li class:gone=is_gone on:pointermove=move |_| take_aim() on:pointerdown=on_pointer_down>
+        <li class:gone=is_gone>
             <button
                 class="bare"
                 type="button"
                 translate="no"
                 data-testid=format!("edit-key-{key}")
+                data-live-label
                 title=title
                 aria-disabled=disabled
                 on:click=edit

@@ -7,7 +7,6 @@ use super::form::Form;
 use super::last_request::RequestResult;
 use crate::state::shown::Shown;
 use crate::widgets::focus::focus_where_it_is;
-use crate::widgets::input::once_per_click;
 use crate::widgets::visible_text;
 use model::{NodeStatus, Status};
 use view_model::navigation::replays::ReplayInput;
@@ -82,10 +81,10 @@ pub fn Answer(
                     data-testid="undo-delete"
                     title="Writes the deleted value again, unless the key has a new one"
                     hidden=move || form.undo_label().is_none() || action.is_waiting() || action.is_refused()
-                    on:click=once_per_click(move || {
+                    on:click=move |_| {
                         focus_where_it_is(place.get_untracked().as_ref());
                         form.undo_delete();
-                    })
+                    }
                 >
                     {move || form.undo_label()}
                 </button>

@@ -8,7 +8,6 @@ use crate::panels::settings::fields::{NumberField, setting_fields};
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_first;
-use crate::widgets::input::once_per_click;
 use client::measure::rows;
 use model::ApiError;
 use model::experiments::fault::{Failure, Fault, Who};
@@ -112,7 +111,7 @@ fn Start(
         progress,
         ..
     } = measuring;
-    let press = move || {
+    let press = move |_| {
         if untrack(|| measuring.runs()) {
             client.cluster().measure.stop()
         } else {
@@ -177,7 +176,7 @@ fn Start(
                 type="button"
                 data-testid="measure-start"
                 aria-disabled=move || action.disabled()
-                on:click=once_per_click(press)
+                on:click=press
             >
                 {move || if measuring.runs() { "Stop" } else { "Start" }}
             </button>
@@ -238,13 +237,13 @@ fn Questions(measuring: Measuring, shown: Shown, is_locked: Memo<bool>) -> impl 
                 aria-disabled=disabled
                 title=estimate
                 aria-current=move || (measuring.question.get() == Some((question, Fault::Crash))).then_some("true")
-                on:click=once_per_click(ask)
+                on:click=move |_| ask()
             >
                 {words::question(question, Fault::Crash)}
             </button>
         }
     };
-    let start_by_hand = move || {
+    let start_by_hand = move |_| {
         if !is_locked.get_untracked() {
             measuring.set_up.write().who = None;
             start(measuring, shown);
@@ -259,7 +258,7 @@ fn Questions(measuring: Measuring, shown: Shown, is_locked: Memo<bool>) -> impl 
                 type="button"
                 data-testid="question-by-hand"
                 aria-disabled=disabled
-                on:click=once_per_click(start_by_hand)
+                on:click=start_by_hand
             >
                 "What if I close a tab myself?"
             </button>
@@ -407,7 +406,7 @@ fn MoveLeader(measuring: Measuring, shown: Shown) -> impl IntoView {
     let action = ActionStatus::keeping();
     let is_here =
         move || shown.status(|status| status.node(status.leader).is_some_and(|leader| leader.here));
-    let press = move || {
+    let press = move |_| {
         action.run(async move {
             measuring
                 .client
@@ -421,7 +420,7 @@ fn MoveLeader(measuring: Measuring, shown: Shown) -> impl IntoView {
     view! {
         <p class="hint" hidden=move || !is_here()>
             "The leader runs in this tab, which must stay open. "
-            <button class="link" type="button" data-testid="measure-move" on:click=once_per_click(press)>
+            <button class="link" type="button" data-testid="measure-move" on:click=press>
                 "Move the leader to another tab"
             </button>
         </p>

@@ -8,7 +8,6 @@ use crate::cluster::controls::question::Question;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_first;
 use crate::widgets::highlight;
-use crate::widgets::input::once_per_click;
 use crate::widgets::save::save_text;
 use crate::widgets::size::is_phone;
 use client::measure::rows;
@@ -159,7 +158,7 @@ fn Save(label: &'static str, hook: &'static str, groups: Memo<Vec<Group>>) -> im
     let action = ActionStatus::passing();
     let button =
         move |name: &'static str, extension: &'static str, write: fn(&[Group]) -> String| {
-            let press = move || {
+            let press = move |_| {
                 action.run_anyway(std::future::ready(save_text(
                     &format!("tabraft-measurements.{extension}"),
                     write(&groups.read_untracked()),
@@ -170,7 +169,7 @@ fn Save(label: &'static str, hook: &'static str, groups: Memo<Vec<Group>>) -> im
                     type="button"
                     data-testid=format!("{hook}-{extension}")
                     aria-label=format!("{label} {name}")
-                    on:click=once_per_click(press)
+                    on:click=press
                 >
                     {name}
                 </button>

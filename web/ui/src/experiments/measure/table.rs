@@ -4,7 +4,6 @@ use leptos::ev;
 use leptos::prelude::*;
 
 use super::trial::{Chosen, TrialDetails};
-use crate::widgets::input::once_per_click;
 use model::experiments::measure::row::RowId;
 use view_model::measure::group::Group;
 use view_model::measure::table::{Dot, HEADS, LOST, Table};
@@ -156,7 +155,7 @@ fn Line(
                     class:idle=runs
                     aria-label=move || format!("Delete the row {} {}", line.read().title, line.read().details)
                     title="Delete this row"
-                    on:click=once_per_click(move || delete.run(id))
+                    on:click=move |_| delete.run(id)
                 >
                     "×"
                 </button>

@@ -18,7 +18,6 @@ use self::simulated::Simulated;
 use crate::cluster::controls::Controls;
 use crate::state::live::{Client, VirtualTime};
 use crate::widgets::focus::focus_first;
-use crate::widgets::input::guard_double_clicks;
 
 use self::welcome::Welcome;
 use crate::state::shown::marked::Marked;
@@ -137,7 +136,6 @@ pub fn Guide(
             data-testid="guide"
             data-experiment=guide.experiment
             class:silent=is_silent
-            on:click:capture=guard_double_clicks()
         >
             <CutShort />
             {unknown}

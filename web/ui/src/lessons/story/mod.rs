@@ -243,9 +243,8 @@ fn Buttons(reader: Reader, forward: Callback<bool>, place: Memo<Option<Place>>) 
     };
     // Somebody who clicks through quickly doesn't want to skip a question or leave the page.
     let forward = move |event: ev::MouseEvent| forward.run(event.detail() < 2);
-    let take_over = move |event: ev::MouseEvent| match reader.tried.get() {
+    let take_over = move |_| match reader.tried.get() {
         None => reader.open(reader.place.get(), Some(Vec::new()), false),
-        Some(tried) if tried.is_empty() && event.detail() > 1 => {}
         Some(_) => reader.choose("wait".to_owned()),
     };
     let is_first = move || {
@@ -260,6 +259,7 @@ fn Buttons(reader: Reader, forward: Callback<bool>, place: Memo<Option<Place>>) 
                 type="button"
                 data-testid="story-back"
                 aria-disabled=move || is_first().to_string()
+                data-repeats
                 on:click=move |_| reader.back()
             >
                 <span aria-hidden="true">"← "</span>
@@ -270,12 +270,13 @@ fn Buttons(reader: Reader, forward: Callback<bool>, place: Memo<Option<Place>>) 
                 class:primary=move || !skips()
                 type="button"
                 data-testid="story-next"
+                data-repeats
                 on:click=forward
             >
                 {label}
                 <span aria-hidden="true">" →"</span>
             </button>
-            <button type="button" data-testid="story-try" on:click=take_over>
+            <button type="button" data-testid="story-try" data-repeats=move || reader.is_trying() on:click=take_over>
                 {move || if reader.is_trying() { word!("Let time pass") } else { word!("Try it yourself") }}
             </button>
         </div>

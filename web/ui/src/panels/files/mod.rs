@@ -16,7 +16,6 @@ use self::restore::Restore;
 use crate::panels::copy_link::{CopyLink, about_link};
 use crate::state::live::Client;
 use crate::widgets::action::{ActionMessage, ActionStatus, Said};
-use crate::widgets::input::once_per_click;
 use crate::widgets::progress::Working;
 use crate::widgets::save;
 use crate::widgets::time::time_of_day;
@@ -38,7 +37,7 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
                     type="button"
                     data-testid="export"
                     aria-disabled=move || action.disabled()
-                    on:click=once_per_click(move || action.run(save::save(client.cluster(), None)))
+                    on:click=move |_| action.run(save::save(client.cluster(), None))
                 >
                     "Save snapshot"
                 </button>
@@ -58,8 +57,7 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
 pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
     let action = ActionStatus::keeping();
     let file = NodeRef::<html::Input>::new();
-    let save =
-        once_per_click(move || action.run(async move { save::save_run(&client.cluster()).await }));
+    let save = move |_| action.run(async move { save::save_run(&client.cluster()).await });
     let choose = move |_| {
         if let Some(input) = file.get_untracked() {
             // So that the same file can be chosen again.

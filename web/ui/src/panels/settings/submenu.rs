@@ -6,7 +6,6 @@ use leptos::prelude::*;
 use crate::state::navigation::Navigation;
 use crate::widgets::focus::{focus_first, is_shown};
 use crate::widgets::highlight::all;
-use crate::widgets::input::once_per_click;
 use view_model::navigation::panel::Panel;
 
 /// The id of the main list.
@@ -96,7 +95,7 @@ impl Submenus {
                 type="button"
                 data-testid=submenu.id()
                 aria-controls=submenu.id()
-                on:click=once_per_click(move || self.show(Some(submenu)))
+                on:click=move |_| self.show(Some(submenu))
             >
                 {submenu.title()}
             </button>
@@ -115,7 +114,7 @@ impl Submenus {
                 aria-controls=MAIN_ID
                 aria-label=move || format!("{}: back to all settings", title())
                 hidden=move || !self.is_any_open()
-                on:click=once_per_click(move || self.show(None))
+                on:click=move |_| self.show(None)
             >
                 {title}
             </button>

@@ -97,7 +97,6 @@ fn any_row_goes_into_the_form_and_back_with_only_the_typed_changes() {
                         Obstacle::BinaryValue => str::from_utf8(&value).is_err(),
                         Obstacle::CarriageReturn => value.starts_with(b"\ra"),
                         Obstacle::NotRecorded => known.is_empty(),
-                        Obstacle::HasMoved => false,
                     };
                     assert!(is_true, "seed {seed}: {obstacle:?}");
                     if !obstacles.contains(&obstacle) {

@@ -1,7 +1,7 @@
-//! The arrow keys in a node's menu, and its protection against double taps.
+//! The arrow keys in a node's menu.
 
 use leptos::prelude::*;
-use leptos::web_sys::{Element, HtmlElement, KeyboardEvent, MouseEvent};
+use leptos::web_sys::{Element, HtmlElement, KeyboardEvent};
 use wasm_bindgen::JsCast;
 
 use super::OpenMenu;
@@ -11,9 +11,6 @@ use crate::widgets::input::has_modifier;
 
 /// Selects the items that open a submenu.
 const OPENER: &str = ".menu-item[aria-controls]";
-/// A second tap within this time and this distance belongs to the first one.
-const DOUBLE_TAP_MS: f64 = 500.0;
-const DOUBLE_TAP_PIXELS: i32 = 16;
 
 /// Up, Down, Home and End move the focus. Right opens a submenu, and Left goes back.
 pub(super) fn on_arrow_key(menu: OpenMenu, event: &KeyboardEvent) {
@@ -59,27 +56,4 @@ pub(super) fn on_arrow_key(menu: OpenMenu, event: &KeyboardEvent) {
 
 fn is_in_header(control: &Element) -> bool {
     matches!(control.closest(".head"), Ok(Some(_)))
-}
-
-/// A capturing handler of clicks. It drops the second half of a double click or tap that has opened a submenu, because that
-/// would press an item of the submenu. It goes by time and place, because some touch screens don't count taps.
-pub(super) fn guard_double_taps() -> impl FnMut(MouseEvent) {
-    let mut opening_click = None::<MouseEvent>;
-    move |event| {
-        // A click from the keyboard has no place.
-        if event.detail() == 0 {
-            return;
-        }
-        let is_repeated = opening_click.as_ref().is_some_and(|first| {
-            event.time_stamp() - first.time_stamp() < DOUBLE_TAP_MS
-                && (event.client_x() - first.client_x()).abs() < DOUBLE_TAP_PIXELS
-                && (event.client_y() - first.client_y()).abs() < DOUBLE_TAP_PIXELS
-        });
-        if is_repeated {
-            event.prevent_default();
-            event.stop_propagation();
-        } else if matches!(event_target::<Element>(&event).closest(OPENER), Ok(Some(_))) {
-            opening_click = Some(event);
-        }
-    }
 }

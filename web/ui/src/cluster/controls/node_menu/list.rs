@@ -5,7 +5,6 @@ use leptos::prelude::*;
 
 use super::OpenMenu;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use crate::widgets::input::once_per_click;
 use crate::widgets::visible_text;
 use view_model::nodes::menu::submenu::Submenu;
 use view_model::nodes::menu::{Action, Group, Item};
@@ -77,7 +76,7 @@ fn ItemButton(menu: OpenMenu, item: Item) -> impl IntoView {
             type="button"
             data-testid=test_id
             aria-controls=submenu.map(Submenu::hook)
-            on:click=once_per_click(move || menu.press(action.clone()))
+            on:click=move |_| menu.press(action.clone())
         >
             <span>{label}</span>
             {(!explanation.is_empty()).then(|| view! { <small>{explanation}</small> })}

@@ -1,7 +1,7 @@
 //! A node's menu: a header, and below it the main list, a submenu, or the question before a permanent action.
 //!
 //! [`view_model::nodes::menu`] decides which items it has, and [`list`] draws them. [`partition`] and [`state`] are the two
-//! submenus that aren't lists of items. [`input`] handles keys and double taps.
+//! submenus that aren't lists of items. [`input`] handles the arrow keys.
 //!
 //! Lists that aren't shown stay in the document, and the buttons that lead to them name them in `aria-controls`. That is how a
 //! lesson finds the button to highlight.
@@ -15,7 +15,7 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::KeyboardEvent;
 
-use self::input::{guard_double_taps, on_arrow_key};
+use self::input::on_arrow_key;
 use self::list::ItemGroup;
 use self::partition::PartitionForm;
 use self::state::NodeFields;
@@ -117,11 +117,7 @@ pub fn NodeActions(
         }
     };
     view! {
-        <div
-            class="node-actions"
-            on:keydown=on_key
-            on:click:capture=guard_double_taps()
-        >
+        <div class="node-actions" on:keydown=on_key>
             <Header menu status />
             <div
                 class="lists"

@@ -4,7 +4,6 @@ use leptos::prelude::*;
 
 use super::OpenMenu;
 use crate::cluster::controls::sides::SideChange;
-use crate::widgets::input::once_per_click;
 use view_model::nodes::menu::submenu::Submenu;
 
 #[component]
@@ -38,7 +37,7 @@ pub(super) fn PartitionForm(menu: OpenMenu) -> impl IntoView {
             </label>
         }
     };
-    let cut_off = move || {
+    let cut_off = move |_| {
         if words.read_untracked().is_some() {
             let change = SideChange::CutOffWith(untrack(chosen));
             menu.actions.run(menu.node.controls.change_side(id, change));
@@ -61,7 +60,7 @@ pub(super) fn PartitionForm(menu: OpenMenu) -> impl IntoView {
                 type="button"
                 data-testid=move || is_shown().then(|| format!("cut-off-{id}"))
                 aria-disabled=move || words.read().is_none().then_some("true")
-                on:click=once_per_click(cut_off)
+                on:click=cut_off
             >
                 {move || words.get().map_or("Cut off".to_owned(), |(label, _)| label)}
             </button>

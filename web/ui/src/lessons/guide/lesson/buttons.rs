@@ -14,7 +14,7 @@ use crate::widgets::control::find;
 use client::experiments::Experiment;
 use leptos::html;
 use leptos::task::spawn_local;
-use leptos::web_sys::{HtmlElement, MouseEvent};
+use leptos::web_sys::HtmlElement;
 use view_model::navigation::control::Control;
 use wasm_bindgen::JsCast;
 
@@ -107,7 +107,7 @@ pub fn Buttons(
         Phase::Works => true,
         _ => is_held.get(),
     };
-    let act = move |event: MouseEvent| match phase.get_untracked() {
+    let act = move |_| match phase.get_untracked() {
         _ if trial.forth() => {}
         Phase::Idle => match obstacle.get_untracked() {
             None => trial.begin(true),
@@ -128,8 +128,6 @@ pub fn Buttons(
             (_, Some(next)) => guide.open(Some(next.id), false),
             _ => guide.lists.set(true),
         },
-        // The step is about one write, even after a double click.
-        Phase::Asks if puts.get_untracked() && event.detail() > 1 => {}
         Phase::Asks if puts.get_untracked() => press_put(),
         Phase::Asks if own_button.with_untracked(Option::is_some) => trial.help(),
         Phase::Asks => trial
@@ -172,6 +170,7 @@ pub fn Buttons(
                 data-testid="step-before"
                 hidden=is_stoppable
                 aria-disabled=move || (!runs() || trial.shown() == 0).then_some("true")
+                data-repeats
                 title="Shows the step before"
                 on:click=move |_| {
                     if untrack(runs) {
@@ -186,6 +185,7 @@ pub fn Buttons(
                 type="button"
                 data-testid=hook
                 data-puts=puts
+                data-repeats=move || matches!(phase.get(), Phase::Announces | Phase::Explains)
                 on:click=act
                 aria-disabled=move || is_off().then_some("true")
             >
