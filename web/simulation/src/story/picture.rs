@@ -179,11 +179,9 @@ impl Player {
         text: String,
         commit: u64,
     ) -> Option<EntryView> {
-        let place = self
-            .terms
-            .iter()
-            .position(|other| *other == term)
-            .filter(|_| self.parts.terms);
+        // An entry from before the scene's first leader gets the last colour, so that it doesn't look like that leader's.
+        let led = self.terms.iter().position(|other| *other == term);
+        let place = self.parts.terms.then(|| led.unwrap_or(COLOURS.len() - 1));
         let (text, place) = if self.parts.rows {
             (term.to_string(), Some(term as usize - 1))
         } else {
