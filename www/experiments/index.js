@@ -203,7 +203,7 @@ globalThis.tabraftExperiments = {
     const { link, lesson, isLesson, elsewhere } = tabraftExperiments.list().find((it) => it.id === id);
     const harms = experiment.replaces && hasTabs() && !clusterName().startsWith(OWN);
     // What another experiment leaves behind may not suit this one. A script even leaves its own logs and rules, and stopped time.
-    const isTaken = (clusterName().startsWith(OWN) && !clusterName().startsWith(`${OWN}${id}-`)) || (isScripted && !experiment.scripted);
+    const isTaken = library.some((it) => it.id !== id && clusterName().startsWith(`${OWN}${it.id}-`)) || (isScripted && !experiment.scripted);
     if (elsewhere || harms || isTaken || (!isBusy() && (await mismatch(experiment, await tabraft.status())))) return `${isLesson ? link : lesson}#start`;
   },
 

@@ -210,10 +210,11 @@ pub async fn tour_takes_at_most_ten_presses(case: &Case) -> Result<()> {
     holds(&tab).await?;
     ensure!(presses <= 10, "{presses} presses");
     tab.ensure_value("greeting", "mine").await?;
-    tab.says("next-experiment", "three or five").await?;
+    // This visitor hasn't read the story, with which the course begins.
+    tab.says("next-experiment", "Raft from zero").await?;
     tab.says("next-effect", "replaces").await?;
     tab.press("next-experiment").await?;
-    tab.until("location.search.includes('story=three-or-five')")
+    tab.until("location.search.includes('story=raft')")
         .await
 }
 

@@ -114,6 +114,8 @@ pub async fn solved_looks_like_a_success(case: &Case) -> Result<()> {
 
 /// The first wrong answer doesn't give the right one away. Only a right answer earns the tick in *Learn*.
 pub async fn exercise_offers_a_second_try(case: &Case) -> Result<()> {
+    // Closing the last tab would end the browser.
+    Tab::open_blank(&case.browser).await?;
     for (second, is_right) in [("story-answer-2", false), ("story-answer-3", true)] {
         let tab = case.open("main", "&story=no-majority").await?;
         tab.press("story-next").await?;

@@ -341,6 +341,8 @@ fn grouped(index: u64) -> String {
 pub async fn logs_mark_a_swap_that_changed_nothing(case: &Case) -> Result<()> {
     let marks = "[...the('log-1').querySelectorAll('b')].map((it) => it.title).filter((title) => title.includes('61'))
         .filter((title) => !title.includes('retry')).map((title) => title.includes('no change')).join() === 'false,true,false'";
+    // Closing the last tab would end the browser.
+    Tab::open_blank(&case.browser).await?;
     for engine in ["&engine=sim", ""] {
         let tab = case.open_healthy(3, engine).await?;
         for is_reset in [true, false, true] {

@@ -369,6 +369,8 @@ pub async fn notice_covers_no_node(case: &Case) -> Result<()> {
         && [...document.querySelectorAll('.lab > :is(.logs, .inside, .column)')]
             .every((below) => !below.offsetHeight || notice.bottom <= below.getBoundingClientRect().top + 1)
     )(the('map-told').getBoundingClientRect())";
+    // Closing the last tab would end the browser.
+    Tab::open_blank(&case.browser).await?;
     for (cluster, query) in [
         ("lesson", "&experiment=a-write"),
         ("archive", "&archive=on"),
