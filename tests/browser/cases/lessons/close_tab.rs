@@ -214,8 +214,7 @@ pub async fn tour_takes_at_most_ten_presses(case: &Case) -> Result<()> {
     tab.says("next-experiment", "Raft from zero").await?;
     tab.says("next-effect", "replaces").await?;
     tab.press("next-experiment").await?;
-    tab.until("location.search.includes('story=raft')")
-        .await
+    tab.until("location.search.includes('story=raft')").await
 }
 
 /// The × of a crashed node's tab also works in a tab that was opened after the crash.

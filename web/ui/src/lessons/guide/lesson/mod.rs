@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use self::buttons::Buttons;
 use self::step::Now;
 use crate::cluster::controls::Controls;
-use crate::lessons::course::{Place, learn_link};
+use crate::lessons::course::{Place, finished, learn_link};
 use crate::lessons::guide::leave::{effect_on_cluster, follow_lesson, open_lesson};
 use crate::lessons::guide::trial::{Phase, Trial};
 use crate::lessons::guide::{GuideState, tour};
@@ -21,6 +21,7 @@ use crate::widgets::signal::set_if_changed;
 use crate::widgets::visible_text::sentence;
 use client::experiments::{Experiment, Finding, Step};
 use leptos::html;
+use model::protocol::storage_keys::local;
 use view_model::guide::Progress;
 use view_model::navigation::control::Control;
 use view_model::navigation::page;
@@ -54,15 +55,20 @@ pub fn Lesson(
     let phase = trial.phase;
     let count = it.steps.len();
     let is_tour = it.id == tour::id(player.shown);
-    let course = Place::of(move || {
-        let id = &trial.experiment.read_value().id;
-        // On a phone, another experiment takes the place of the tour that the course lists.
-        let is_substitute = is_tour && player.shown.capabilities.disks;
-        format!(
-            "experiment={}",
-            if is_substitute { tour::WITH_TABS } else { id }
-        )
-    });
+    // On a phone, another experiment takes the place of the tour that the course lists. So the course no longer offers that one.
+    let is_substitute = is_tour && player.shown.capabilities.disks && it.id != tour::WITH_TABS;
+    let name = StoredValue::new(format!(
+        "experiment={}",
+        if is_substitute {
+            tour::WITH_TABS
+        } else {
+            &it.id
+        }
+    ));
+    if is_substitute {
+        finished::mark(&local::passed(&name.read_value()));
+    }
+    let course = Place::of(move || name.get_value());
     let skip = move || {
         let place = course
             .get()
