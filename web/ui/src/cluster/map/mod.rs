@@ -145,11 +145,12 @@ pub fn Map(
         Some(view! {
             <div class=class>
                 <svg viewBox=view_box.clone() translate="no" aria-hidden="true">
-                    {is_split.then(|| view! { <Walls shown ring has_words=has_links /> })}
                     <FramePatches shown all=frames />
                     {has_links.then(|| view! { <Links shown ring /> })}
                     {has_links.then(|| view! { <ClientLine shown ring request /> })}
                     {(has_links && shown.has_archive.get()).then(|| view! { <ArchiveLine shown ring /> }.into_any())}
+                    // The lines pass behind the words below each side.
+                    {is_split.then(|| view! { <Walls shown ring has_words=has_links /> })}
                 </svg>
                 <Frames shown controls all=frames size action />
                 <div class="labels" aria-hidden="true" translate="no">
