@@ -52,7 +52,9 @@ function sample() {
   const seen = [];
   for (const control of document.querySelectorAll(CONTROLS)) {
     const box = control.getBoundingClientRect();
-    if (box.width) seen.push({ control, action: actionOf(control), box, hasFocus: control === document.activeElement });
+    // Whoever points at a disabled button waits for it to change.
+    if (!box.width || control.matches(":disabled, [aria-disabled=true]")) continue;
+    seen.push({ control, action: actionOf(control), box, hasFocus: control === document.activeElement });
   }
   samples = [...samples, seen].slice(-SAMPLES_KEPT);
   if (!samples.flat().some(isPressed)) pressed = undefined;

@@ -66,7 +66,7 @@ pub async fn a_changed_button_does_nothing(case: &Case) -> Result<()> {
     tab.click_in_place().await?;
     ensure_clicks(&tab, &["card-crash-2", "card-start-2"]).await?;
 
-    // Whoever has pressed a button expects it to change, even if that takes long.
+    // Whoever has pressed a button expects it to change, even if that takes long. The same goes for a disabled button.
     let slow_button = format!(
         "const button = document.body.appendChild(document.createElement('button'));
         Object.assign(button.style, {{ position: 'fixed', top: 0, left: 0 }});
@@ -74,10 +74,12 @@ pub async fn a_changed_button_does_nothing(case: &Case) -> Result<()> {
           button.dataset.testid = id;
           button.dispatchEvent(new MouseEvent('click', {{ clientX: 2, clientY: 2, detail: 1, bubbles: true }}));
         }};
-        click('before'); {AIM} click('after')"
+        click('before'); {AIM} click('after');
+        Object.assign(button, {{ ariaDisabled: 'true', textContent: 'Wait' }});
+        {AIM} button.ariaDisabled = null; click('enabled')"
     );
     tab.execute(&slow_button).await?;
-    ensure_clicks(&tab, &["before", "after"]).await
+    ensure_clicks(&tab, &["before", "after", "enabled"]).await
 }
 
 /// If the page moves by a row, a click isn't meant for the key that is now under the pointer. A new value in a row changes nothing.

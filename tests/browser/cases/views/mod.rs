@@ -40,8 +40,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, keys::rows_stay_while_the_list_is_in_use).quick(),
     entry!(CHROMIUM of ALL, keys::a_delete_can_be_undone).quick(),
     entry!(CHROMIUM, keys::an_edit_keeps_a_newer_value).quick(),
-    entry!(CHROMIUM, clicks::a_double_click_acts_once).quick(),
-    entry!(CHROMIUM, clicks::a_changed_button_does_nothing),
+    entry!(CHROMIUM of BOTH, clicks::a_double_click_acts_once).quick(),
+    entry!(CHROMIUM of BOTH, clicks::a_changed_button_does_nothing),
     entry!(CHROMIUM, clicks::a_moved_row_does_nothing).quick(),
     entry!(CHROMIUM, controls::a_follower_needs_a_snapshot),
     // WebKit's driver doesn't show its second tab, which then draws no map.
@@ -88,7 +88,7 @@ pub const CASES: &[Entry] = &[
         CHROMIUM,
         write_outcomes::an_answer_settles_only_its_own_write
     ),
-    entry!(CHROMIUM, node_menu::a_changing_menu_keeps_the_focus).quick(),
+    entry!(CHROMIUM of BOTH, node_menu::a_changing_menu_keeps_the_focus).quick(),
     entry!(CHROMIUM of ALL, node_menu::submenus_replace_the_list).quick(),
     entry!(CHROMIUM, node_menu::lessons_lead_through_submenus),
     entry!(CHROMIUM, network_split::walls),
