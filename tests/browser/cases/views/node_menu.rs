@@ -96,10 +96,7 @@ pub async fn a_changing_menu_keeps_the_focus(case: &Case) -> Result<()> {
     tab.execute(remember_focus).await?;
     tab.call("transferLeader", json!([id])).await?;
     let focused = focus_moves_on().await?;
-    ensure!(
-        focused.starts_with("open-tab") || focused == "put-here",
-        "the focus is on `{focused}`"
-    );
+    ensure!(focused == "put-here", "the focus is on `{focused}`");
     tab.press_key(Key::Home).await?;
     tab.until_focused(&format!("crash-{id}")).await?;
 

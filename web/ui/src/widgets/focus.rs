@@ -103,7 +103,7 @@ struct Held {
     element: HtmlElement,
     /// Its card or menu.
     card: Option<Element>,
-    /// The controls of its menu: first those that follow it, then those before it, the nearest first.
+    /// The controls of its menu: the element itself, those that follow it, and then those before it, the nearest first.
     neighbours: Vec<Element>,
     section: Option<Element>,
     /// How far the page was scrolled when the element was last in view.
@@ -186,9 +186,12 @@ fn restore(last: Held) {
         // The user clicked on an empty part of the page to remove the focus.
         return;
     }
-    let has_menu_kept_it = last.card.as_ref().is_some_and(drawn)
-        && (focus_replacement(&last.element, ".menu")
-            || focus_element(last.neighbours.into_iter().find(drawn)));
+    // An item is drawn anew when its explanation changes.
+    let focus_item = |item: &Element| {
+        drawn(item) && focus_element(Some(item.clone())) || focus_replacement(item, ".menu")
+    };
+    let has_menu_kept_it =
+        last.card.as_ref().is_some_and(drawn) && last.neighbours.iter().any(focus_item);
     // The map is drawn anew when the network splits or heals.
     if has_menu_kept_it || focus_replacement(&last.element, ".ring") {
         return;
