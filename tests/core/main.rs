@@ -15,6 +15,7 @@ mod hostile_bytes;
 mod imports;
 mod inside;
 mod journal;
+mod labels;
 mod licences;
 mod limits;
 mod linear;

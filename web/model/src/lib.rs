@@ -14,6 +14,7 @@
 //! - [`recording`]: what the nodes report about the past
 //! - [`experiments`]: measurements, loads and the ledger of acknowledged writes
 //! - [`lessons`]: the course, stories, puzzles and exercises
+//! - [`label!`]: the labels of controls that other texts name
 //!
 //! `tests/core/imports.rs` checks that the modules in these folders don't import each other in a circle.
 
@@ -21,6 +22,7 @@ pub mod api;
 pub mod archive;
 pub mod cluster;
 pub mod experiments;
+mod labels;
 pub mod lessons;
 pub mod outcome;
 pub mod protocol;

@@ -13,6 +13,7 @@ use super::recording::{Place, Runs};
 use super::reports::status;
 use super::stage::Stage;
 use crate::port;
+use model::label;
 use model::protocol::messages::TabMessage;
 use model::protocol::simulated::{FromSimulation, Jump, Reported, Start};
 
@@ -146,7 +147,12 @@ impl Stage {
         self.land(0, past);
         self.moment.plays = !has_failed;
         if has_failed {
-            self.moment.step = "A check fails soon. Press Play or Step.".to_owned();
+            self.moment.step = concat!(
+                "A check fails soon. Press ",
+                label!(play),
+                ", or step forward."
+            )
+            .to_owned();
         }
     }
 

@@ -3,6 +3,7 @@
 use tabraft::check::journal::Standing;
 
 use crate::text::figures::count;
+use model::label;
 
 pub fn sentence(standing: &Standing) -> String {
     if let Some(broken) = &standing.broken {
@@ -25,7 +26,8 @@ pub fn exclusions(standing: &Standing, has_counter: bool) -> String {
         ));
     }
     if has_counter {
-        sentences.push("“Keep writing” is not part of this check.".to_owned());
+        sentences
+            .push(concat!("“", label!(keep_writing), "” is not part of this check.").to_owned());
     }
     sentences.join(" ")
 }
@@ -71,7 +73,7 @@ mod tests {
         assert_eq!(exclusions(&standing, false), "");
         assert_eq!(
             exclusions(&standing, true),
-            "“Keep writing” is not part of this check."
+            concat!("“", label!(keep_writing), "” is not part of this check.")
         );
         standing.left_out = 3;
         assert_eq!(

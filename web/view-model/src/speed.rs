@@ -2,6 +2,7 @@
 
 use crate::text::figures::{duration, grouped};
 use model::api::speed::{Disturbance, Figures, Kind, Load};
+use model::label;
 
 pub struct Row {
     pub what: String,
@@ -49,7 +50,7 @@ pub fn warning(figures: &Figures) -> Option<String> {
         Disturbance::Load => "a load ran",
         Disturbance::SpeedTest => "another speed test ran",
         Disturbance::KeyDeletion => "test keys were deleted",
-        Disturbance::KeepWriting => "“Keep writing” was on",
+        Disturbance::KeepWriting => concat!("“", label!(keep_writing), "” was on"),
         Disturbance::Experiment => "an experiment ran",
         Disturbance::Measurement => "a failure was measured",
         Disturbance::Suspension => "the browser was suspended",

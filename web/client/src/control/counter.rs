@@ -15,6 +15,7 @@ use super::timer::Timer;
 use crate::data::Data;
 use crate::data::store::Store;
 use crate::error::browser_error;
+use model::label;
 
 use browser::clock::wall_ms;
 use model::api::notice::Cause;
@@ -251,7 +252,7 @@ impl Counter {
         match result {
             Err(error) if !page.is_closed() => page.notices.add(
                 Cause::Counter,
-                &format!("“Keep writing” can't go on. {}", error.message),
+                &format!("“{}” can't go on. {}", label!(keep_writing), error.message),
             ),
             _ => page.notices.remove_cause(Cause::Counter),
         }

@@ -26,6 +26,7 @@ use browser::clock::wall_ms;
 use browser::deadline::Deadline;
 use browser::random::random_number;
 use model::api::notice::Cause;
+use model::label;
 use model::recording::event::Occurrence;
 use model::{ApiError, CallOptions, Code, Event, Role, Status, Update, Written};
 
@@ -35,8 +36,11 @@ const SIGN_IN_MS: f64 = 5_000.0;
 /// some reveal their identity only to signed-in users.
 pub const ETCD: &str = "etcd";
 
-const SIGN_IN: &str =
-    "This etcd needs a name and a password. Sign in under Use etcd, in the cluster's menu.";
+const SIGN_IN: &str = concat!(
+    "This etcd needs a name and a password. Sign in under ",
+    label!(etcd),
+    ", in the cluster's menu."
+);
 
 const NO_ENDPOINTS: &str = "Which etcd? Name its endpoints below, or in the address: \
     ?engine=etcd&endpoints=http://127.0.0.1:2379.";

@@ -7,6 +7,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 
+use model::label;
 use model::{ApiError, Code};
 
 /// How many bytes are read at a time.
@@ -131,7 +132,13 @@ pub fn bad_file(kind: Kind, error: &FrameError, size: f64) -> ApiError {
 
 fn where_to_open(kind: u8) -> &'static str {
     if kind == Kind::Backup as u8 {
-        " Use Restore, under “Save, open and share” in the cluster's menu."
+        concat!(
+            " Use ",
+            label!(restore),
+            ", under “",
+            label!(files),
+            "” in the cluster's menu."
+        )
     } else if kind == Kind::Run as u8 {
         " Drop it on the page to see it."
     } else {

@@ -5,6 +5,7 @@ use tabraft::node::Rules;
 
 use super::{Engine, Revive, Settings};
 use crate::Change;
+use crate::label;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -28,8 +29,8 @@ impl Behaviour {
     pub fn label(self) -> &'static str {
         match self {
             Self::Paper => "The paper",
-            Self::Servers => "Ordinary servers",
-            Self::Tabs => "Browser tabs",
+            Self::Servers => label!(ordinary_servers),
+            Self::Tabs => label!(browser_tabs),
         }
     }
 

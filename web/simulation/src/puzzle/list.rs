@@ -3,6 +3,7 @@
 use tabraft::planted::Rule;
 
 use super::goal::Goal;
+use model::label;
 use model::lessons::puzzle::NAMES;
 
 #[derive(Clone, Copy)]
@@ -35,8 +36,16 @@ pub static ALL: [Puzzle; NAMES.len()] = [
         solution: "T1 X12 P1 X12 X12",
         is_shortest: true,
         hints: &[
-            "To elect a leader, press Time out at any node. Then press one of its requests for a vote.",
-            "Press Write at the leader. Deliver its messages to one follower until the entry has a green line.",
+            concat!(
+                "To elect a leader, press ",
+                label!(time_out),
+                " at any node. Then press one of its requests for a vote."
+            ),
+            concat!(
+                "Press ",
+                label!(write),
+                " at the leader. Deliver its messages to one follower until the entry has a green line."
+            ),
         ],
         lesson: "Any two of three nodes are a majority, for an election and for a commit.",
     },

@@ -9,6 +9,7 @@ use crate::state::navigation::Navigation;
 use crate::state::replay::Replay;
 use crate::state::shown::Shown;
 use model::Event;
+use model::label;
 use view_model::navigation::replays::ReplayInput;
 use view_model::navigation::result::{Installed, SideResult};
 use view_model::replay::failover::Failover;
@@ -49,7 +50,7 @@ fn FailoverResult(shown: Shown, failover: Failover, measuring: Measuring) -> imp
     let starts_measurement = shown.capabilities.disks && fault.is_some();
     let repair_notice = move || {
         measuring
-            .announce_repairs("“Measure it”")
+            .announce_repairs(concat!("“", label!(measure_it), "”"))
             .filter(|_| starts_measurement)
     };
     view! {
@@ -85,7 +86,7 @@ fn FailoverResult(shown: Shown, failover: Failover, measuring: Measuring) -> imp
                                 data-testid="failover-measure"
                                 on:click=move |_| measuring.repeat(fault)
                             >
-                                {if starts_measurement { "Measure it" } else { "Open Measure" }}
+                                {if starts_measurement { label!(measure_it) } else { concat!("Open ", label!(measure)) }}
                             </button>
                         }
                     })}

@@ -9,6 +9,7 @@ use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::draft::Draft;
 use crate::widgets::focus::focus_first;
 use client::page::address;
+use model::label;
 use model::lessons::logs::{Logs, Table};
 use model::settings::QUESTION_MAX;
 use model::settings::address::RUN;
@@ -306,7 +307,7 @@ fn QuestionForm(client: Client, controls: Controls) -> impl IntoView {
         </label>
         <p class="hint">
             {about_link(client)}
-            {client.capabilities().disks.then_some(" To ask about this moment, press Stop time first.")}
+            {client.capabilities().disks.then_some(concat!(" To ask about this moment, press ", label!(stop_time), " first."))}
         </p>
         <div class="acts">
             <ActionMessage action hook="question-told" />

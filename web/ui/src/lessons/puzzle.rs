@@ -10,6 +10,7 @@ use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_first;
 use browser::web_storage;
 use client::page::address;
+use model::label;
 use model::lessons::puzzle::{GameView, Move, NAMES, Name, Position, parse, to_text};
 use model::protocol::simulated::ToSimulation;
 use model::protocol::storage_keys::local;
@@ -294,7 +295,7 @@ pub fn PuzzlePanel(
         game.with(|game| match game.outcome() {
             Some(outcome) if !outcome.detail.is_empty() => outcome.detail.clone(),
             None if game.moves.is_empty() && session.wants_solution.get() => {
-                "Press Next move to see the solution.".to_owned()
+                concat!("Press ", label!(next_move), " to see the solution.").to_owned()
             }
             None if game.moves.is_empty()
                 && !game.is_rule_restored
@@ -412,12 +413,12 @@ fn Buttons(session: Session, hints: RwSignal<usize>) -> impl IntoView {
     // Quick clicks through the moves must not skip the outcome.
     let has_moves = move || matches!(next.get(), Next::Move(_));
     let words = move || match next.get() {
-        Next::Move(_) => ("puzzle-step", "Next move"),
+        Next::Move(_) => ("puzzle-step", label!(next_move)),
         Next::Replay => ("puzzle-replay", "Replay with the rule"),
         Next::Nothing if session.course.read().is_some() => ("puzzle-next", "Skip this puzzle"),
         Next::Continue => ("puzzle-next", "Continue"),
         Next::Nothing | Next::Puzzle(_) => ("puzzle-next", "Next puzzle"),
-        Next::Learn => ("puzzle-learn", "Back to Learn"),
+        Next::Learn => ("puzzle-learn", concat!("Back to ", label!(learn))),
     };
     let is_idle = move || next.get() == Next::Nothing;
     let is_playing = move || game.with(|game| game.win.is_none() && !game.is_rule_restored);

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::history::readings::{Pair, Source};
 use crate::text::figures::grouped;
 use model::Status;
+use model::label;
 
 /// What is known about a list of keys.
 #[derive(Clone, Default)]
@@ -31,7 +32,7 @@ impl Listing {
             (true, true) => format!("more than {count}"),
             (false, true) if self.is_old && count == 0 => return "not read yet".to_owned(),
             (false, true) => format!("{count} in total"),
-            (_, false) => "only those with the prefix in Inspect".to_owned(),
+            (_, false) => concat!("only those with the prefix in ", label!(inspect)).to_owned(),
         };
         if let Some(id) = self.source.node {
             words += &format!(" on node {id}");

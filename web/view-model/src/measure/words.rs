@@ -7,6 +7,7 @@ use model::experiments::fault::{Failure, Fault, Who};
 use model::experiments::measure::plan::Question;
 use model::experiments::measure::row::{Discarded, Election, Outcome, Row};
 use model::experiments::measure::trace::Period;
+use model::label;
 use model::settings::{ALL, Behaviour, Setting, Settings};
 
 pub const UNTIL_REPAIRED: &str = "until repaired";
@@ -270,7 +271,7 @@ pub fn discarded(why: Discarded) -> &'static str {
     match why {
         Discarded::LateTimer => "this page was too busy to write on time",
         Discarded::Disturbed => "something else changed in the cluster",
-        Discarded::Load => "a load or “Keep writing” ran beside it",
+        Discarded::Load => concat!("a load or “", label!(keep_writing), "” ran beside it"),
         Discarded::NotInjected => "the fault could not be caused",
     }
 }
@@ -330,7 +331,13 @@ pub fn caveats(row: &Row) -> impl Iterator<Item = &'static str> + use<> {
                     row.conditions.behaviour,
                     Some(Behaviour::Tabs | Behaviour::Servers)
                 ),
-            "“Browser tabs” are told of a crash at once. “Ordinary servers” are the same nodes, but wait for their election timeout.",
+            concat!(
+                "“",
+                label!(browser_tabs),
+                "” are told of a crash at once. “",
+                label!(ordinary_servers),
+                "” are the same nodes, but wait for their election timeout."
+            ),
         ),
         (
             row.trials.iter().any(|trial| trial.election.is_some()),

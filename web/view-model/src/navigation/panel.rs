@@ -1,5 +1,7 @@
 //! The panels that the bar opens. A panel covers a part of the page, and the map stays in view.
 
+use model::label;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Panel {
     Measure,
@@ -37,11 +39,11 @@ impl Panel {
 
     fn words(self) -> (&'static str, &'static str) {
         match self {
-            Self::Measure => ("measure", "Measure"),
-            Self::Settings => ("settings", "Settings"),
-            Self::Inspect => ("inspect", "Inspect"),
-            Self::Files => ("files", "Save, open and share"),
-            Self::Etcd => ("machines", "Use etcd"),
+            Self::Measure => ("measure", label!(measure)),
+            Self::Settings => ("settings", label!(settings)),
+            Self::Inspect => ("inspect", label!(inspect)),
+            Self::Files => ("files", label!(files)),
+            Self::Etcd => ("machines", label!(etcd)),
             Self::Reset => ("reset", "Delete everything"),
             Self::Room => ("room", "Room"),
             Self::Glossary => ("glossary", "Glossary"),

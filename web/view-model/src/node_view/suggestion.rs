@@ -7,6 +7,7 @@ use super::outside::running_leaders;
 use crate::replay::failover::Failover;
 use crate::summary::{Badge, Claim, Summary};
 use model::experiments::fault::Fault;
+use model::label;
 use model::settings::Settings;
 use model::{Change, Status};
 
@@ -115,7 +116,11 @@ impl Suggestion {
                 set_check_quorum("Switch it off", "off"),
             ),
             Self::TwoLeaders => (
-                "Check quorum is off. To get two leaders, press “Cut off” in the leader's window.",
+                concat!(
+                    "Check quorum is off. To get two leaders, press “",
+                    label!(cut_off),
+                    "” in the leader's window."
+                ),
                 None,
             ),
             Self::RestoreCheckQuorum => (
@@ -130,7 +135,13 @@ impl Suggestion {
                 ),
             ),
             Self::CutOffFollower => (
-                "Next, press “Cut off” in a follower's window, and then “Write here”.",
+                concat!(
+                    "Next, press “",
+                    label!(cut_off),
+                    "” in a follower's window, and then “",
+                    label!(write_here),
+                    "”."
+                ),
                 None,
             ),
             Self::LoseMajority => (

@@ -1,6 +1,7 @@
 //! The actions on one node, and their words. docs/development.md says how to add one.
 
 use model::DiskFault;
+use model::label;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Verb {
@@ -78,7 +79,7 @@ impl Verb {
                 " was crashed",
             ),
             Self::Stop => (
-                "Shut down",
+                label!(shut_down),
                 "stop",
                 "Ends cleanly, after its current disk write.",
                 " was shut down",
@@ -108,12 +109,7 @@ impl Verb {
                 " has moved to a new tab",
             ),
             Self::TransferLeader => ("Make it the leader", "transfer", "", " became leader"),
-            Self::Promote => (
-                "Promote it to a voter",
-                "promote",
-                "",
-                " was promoted to a voter",
-            ),
+            Self::Promote => (label!(promote), "promote", "", " was promoted to a voter"),
             Self::Remove => (
                 "Remove it from the cluster",
                 "remove",

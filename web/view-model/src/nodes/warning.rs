@@ -2,6 +2,7 @@
 
 use super::allowed_verbs::AllowedVerbs;
 use super::verb::Verb;
+use model::label;
 use tabraft::wire::Quorum;
 
 /// What a verb will destroy, or `None` if it can be undone.
@@ -64,7 +65,11 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
 
 /// What remains after a removal.
 fn losing(of: &AllowedVerbs) -> String {
-    let stays = "Its disk stays under Inspect until you erase it.";
+    let stays = concat!(
+        "Its disk stays under ",
+        label!(inspect),
+        " until you erase it."
+    );
     if of.learner {
         return format!("It is a learner and will no longer get the log. {stays}");
     }

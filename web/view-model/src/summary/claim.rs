@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::nodes::look::failure;
 use crate::text::node_names::{are, name, nodes, with_verb};
 use model::archive::{ARCHIVE, ArchiveState};
+use model::label;
 use model::recording::command::shortened;
 use model::settings::SlowLinks;
 use model::{ApiError, Code, DiskFaultKind};
@@ -315,7 +316,7 @@ impl Hint {
                 format!("Write a key. Then bring node {id} back, and watch it catch up.")
             }
 
-            Self::Promote(id) => format!("Click node {id} and press “Promote it to a voter”."),
+            Self::Promote(id) => format!("Click node {id} and press “{}”.", label!(promote)),
         }
     }
 }

@@ -17,6 +17,7 @@ use browser::clock::wall_ms;
 use model::Update;
 use model::api::notice::Cause;
 use model::cluster::windows::WindowStatus;
+use model::label;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::{self, TabId};
 use model::settings::{Hosting, View};
@@ -123,7 +124,7 @@ impl Windows {
         if page.settings().check_quorum == Some(false) {
             page.notices.add(
                 Cause::CheckQuorumOff,
-                "Check quorum was still off when the windows were closed. You can switch it on in Settings.",
+                concat!("Check quorum was still off when the windows were closed. You can switch it on in ", label!(settings), "."),
             );
         }
     }

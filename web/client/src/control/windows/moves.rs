@@ -11,6 +11,7 @@ use crate::page::{address, popup, window};
 use browser::clock::within;
 use browser::web_storage;
 use model::api::notice::Cause;
+use model::label;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::{self, TabId};
 use model::protocol::storage_keys::local;
@@ -175,7 +176,11 @@ impl Windows {
         if was_writing && switched.is_ok() {
             notices.add(
                 Cause::CounterStopped,
-                "Going back to one page switched “Keep writing” off.",
+                concat!(
+                    "Going back to one page switched “",
+                    label!(keep_writing),
+                    "” off."
+                ),
             );
         }
         self.become_ordinary();

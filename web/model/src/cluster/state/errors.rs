@@ -45,14 +45,15 @@ impl ClusterState {
         let mut remedy = None;
         let cause = if let Some(id) = self.asleep.iter().find(|id| self.is_running(**id)) {
             format!(". {}", self.asleep_sentence(*id))
-        } else if let Some(survivors) = self.survivors() {
-            let (button, call) = match (self.record.archive.is_some(), survivors.is_empty()) {
-                (true, _) => ("Restore from the archive", "restoreFromArchive()"),
-                (false, false) => ("Continue anyway", "continueWithRest()"),
-                (false, true) => ("Begin anew", "continueWithRest()"),
+        } else if self.survivors().is_some() {
+            let call = if self.record.archive.is_some() {
+                "restoreFromArchive()"
+            } else {
+                "continueWithRest()"
             };
             remedy = Some(call.into());
-            format!(", but fewer still have their data. Press “{button}”.")
+            // The status line has the button for that. Its label depends on the archive and on the kind of cluster.
+            ", but fewer still have their data. Only new nodes can continue.".to_owned()
         } else if let Some((id, failure)) = voters(State::Failed).into_iter().find_map(|id| {
             Some((
                 id,

@@ -12,6 +12,7 @@ use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::{focus_shown, focus_still, is_lost};
 use crate::widgets::preference::SINGLE_KEYS;
 use crate::widgets::reveal::{all_panels, go_to};
+use model::label;
 use view_model::shortcuts::{SHORTCUTS, Target, letter};
 
 /// Elements where a key types text or chooses an option.
@@ -70,7 +71,7 @@ const OTHERS: [(&str, &[Row]); 6] = [
             (&["Enter", "Space"], "press a button, open a section"),
             (
                 &["Enter"],
-                "in a form, press its main button, such as Write",
+                concat!("in a form, press its main button, such as ", label!(write)),
             ),
             (&["Esc"], "leave a text field, cancel or close"),
             (&["↑", "↓"], "scroll the focused table of keys or events"),

@@ -6,6 +6,7 @@ use super::sides::SideChange;
 use super::{Controls, NodeControls};
 use crate::widgets::action::ActionStatus;
 use model::State;
+use model::label;
 use model::settings::Hosting;
 use view_model::map::sides::sides;
 use view_model::navigation::control::Control;
@@ -31,7 +32,7 @@ impl Button {
             Self::ReopenWindow => ("Reopen", "reopen"),
             Self::MoveHere => ("Bring it here", "move-here"),
             Self::RestartHere => ("Restart here", Verb::Start.hook()),
-            Self::CutOff => ("Cut off", "cut-off"),
+            Self::CutOff => (label!(cut_off), "cut-off"),
             Self::Reconnect => ("Reconnect", "reconnect"),
         }
     }

@@ -38,6 +38,7 @@ use crate::state::live::{Client, Live, Reports};
 use crate::widgets::action::{ActionStatus, Said};
 use client::page::address::{self, for_host};
 use model::archive::RestoreStep;
+use model::label;
 use model::recording::event::EventCode;
 use model::settings::Settings;
 use model::settings::activity::{Activity, Kind};
@@ -249,7 +250,7 @@ impl Controls {
                 .get()
                 .filter(|_| !action.is_past() && self.live.endurance.read_untracked().is_none())
             {
-                action.say(format!("Node {id} crashed, and the page restarted it from its disk. To keep a node down, click it and press “Shut down”."));
+                action.say(format!("Node {id} crashed, and the page restarted it from its disk. To keep a node down, click it and press “{}”.", label!(shut_down)));
             }
         });
     }

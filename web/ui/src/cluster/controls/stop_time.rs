@@ -2,6 +2,7 @@
 //! It usually opens in this tab. A real cluster keeps its data, and *Back* starts its nodes again.
 
 use leptos::prelude::*;
+use model::label;
 
 use super::Controls;
 use client::kinds::simulated::stopped_copy_link;
@@ -47,7 +48,7 @@ pub fn StopTime(controls: Controls) -> impl IntoView {
             rel="noopener"
             title=title
         >
-            "Stop time"
+            {label!(stop_time)}
         </a>
     }
 }

@@ -9,6 +9,7 @@ use crate::widgets::input::is_touch_screen;
 use client::control::windows::Windows;
 use model::ApiError;
 use model::cluster::windows::NODES;
+use model::label;
 use model::settings::activity::Kind;
 use view_model::navigation::control::Control;
 use view_model::node_view::outside::next_window;
@@ -171,7 +172,7 @@ pub fn BringBack(controls: Controls, action: ActionStatus, hook: &'static str) -
             class="bring-back"
             type="button"
             data-testid=hook
-            title="Moves all nodes into one page, closes their windows, and switches Keep writing off"
+            title=concat!("Moves all nodes into one page, closes their windows, and switches ", label!(keep_writing), " off")
             on:click=controls.with_windows(action, bring_back)
         >
             "Back to one page"

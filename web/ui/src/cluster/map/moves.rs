@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use crate::cluster::controls::Controls;
 use crate::state::shown::Shown;
 use crate::widgets::size::rem;
+use model::label;
 use model::lessons::puzzle::{GameView, Move};
 use view_model::map::puzzle::{has_long_names, request_area};
 use view_model::map::ring::Ring;
@@ -36,8 +37,8 @@ pub fn Moves(shown: Shown, controls: Controls, ring: StoredValue<Ring>) -> impl 
             }
         };
         let buttons = [
-            (Move::TimeOut(id), "Time out"),
-            (Move::Put(id), "Write"),
+            (Move::TimeOut(id), label!(time_out)),
+            (Move::Put(id), label!(write)),
             (Move::Get(id), "Read"),
             (Move::Restart(id), "Restart"),
         ]

@@ -8,6 +8,7 @@ use super::scrub::to_mark;
 use crate::state::live::{Client, VirtualTime};
 use crate::state::replay::Replay;
 use crate::state::shown::player::Player;
+use model::label;
 use model::protocol::simulated::ToSimulation;
 use view_model::diagram::Filter;
 use view_model::navigation::replays::ReplayInput;
@@ -113,7 +114,7 @@ pub fn Transport(
     let verb = move || match (plays.get(), time.get()) {
         (true, _) => "Pause",
         (false, Time::Present) => replay.verb(),
-        (false, _) => "Play",
+        (false, _) => label!(play),
     };
     let options = move || {
         let all = if time.get() == Time::Simulated {

@@ -14,6 +14,7 @@ use crate::state::shown::as_of::AsOf;
 use crate::state::shown::keys::KeySource;
 use crate::widgets::visibility::in_sight;
 use crate::widgets::visible_text;
+use model::label;
 use view_model::keys::cells::cell;
 use view_model::keys::compare::Marked;
 use view_model::keys::sentences;
@@ -59,7 +60,7 @@ pub fn Keys(shown: Shown, controls: Controls, source: KeySource) -> impl IntoVie
         <section class="keys" aria-labelledby="keys-title" node_ref=panel>
             <div class="head">
                 <h2 class="unseen" id="keys-title">
-                    "All keys"
+                    {label!(all_keys)}
                 </h2>
                 <span class="count">{count}</span>
                 <AsOf shown />

@@ -15,6 +15,7 @@ use crate::widgets::reveal::go_to_later;
 use crate::widgets::signal::set_if_changed;
 use crate::widgets::visible_text;
 use client::data::store::Pair as StoredPair;
+use model::label;
 use view_model::history::readings::Pair;
 use view_model::keys::edit::{Editable, Obstacle, editable, key_of};
 use view_model::keys::places::{LISTED, Places};
@@ -105,7 +106,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource, list: KeyList) -> impl IntoVi
                     data-testid="all-keys"
                     on:click=move |_| go_to_later(selector(&Control::PrefixField))
                 >
-                    "All keys"
+                    {label!(all_keys)}
                 </button>
             </div>
             <ul
@@ -135,7 +136,7 @@ pub fn RecentKeys(shown: Shown, source: KeySource, list: KeyList) -> impl IntoVi
                 <For each=move || places.get().test_keys key=String::clone children=item />
                 {move || {
                     (newest.with(Vec::len) >= LISTED && count.get() > LISTED as u64)
-                        .then(|| view! { <li data-testid="more-keys">"… and more in All keys"</li> })
+                        .then(|| view! { <li data-testid="more-keys">{concat!("… and more in ", label!(all_keys))}</li> })
                 }}
             </ul>
         </section>

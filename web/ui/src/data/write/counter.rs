@@ -6,6 +6,7 @@ use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use model::experiments::ledger::{Ledger, Outcome};
+use model::label;
 use view_model::counter::{Doubt, Verdict, bars, remark, total};
 use view_model::summary::{Help, Summary};
 
@@ -82,7 +83,7 @@ pub fn Counter(
                 title="Adds 1 to the key “count” every second, and checks that no committed number is lost"
                 on:click=move |_| switch(!is_on.get_untracked())
             >
-                "Keep writing"
+                {label!(keep_writing)}
             </button>
             <Show when=move || { is_on.get() || !ledger.read().periods.is_empty() || ledger.read().saved > 0 }>
                 <b class=tone>{move || total(&ledger.read(), verdict.get())}</b>

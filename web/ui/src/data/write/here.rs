@@ -11,6 +11,7 @@ use crate::cluster::controls::Controls;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use browser::clock::ticking_ms;
+use model::label;
 use model::{CallOptions, NodeStatus, State};
 use view_model::nodes::menu::short_write;
 
@@ -75,7 +76,7 @@ pub fn WriteHere(
             <KeyField shown key example=a_key />
             <ValueField value example=a_value />
             <button type="submit" data-testid="put">
-                "Write here"
+                {label!(write_here)}
             </button>
         </form>
     }

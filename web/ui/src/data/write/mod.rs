@@ -32,6 +32,7 @@ use crate::state::shown::Shown;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::focus::focus_where_it_is;
 use crate::widgets::program::Later;
+use model::label;
 use model::{Consistency, NodeStatus};
 use view_model::navigation::control::Control;
 use view_model::nodes::menu::short_write;
@@ -178,7 +179,7 @@ pub fn Write(
                         data-testid=Control::WriteButton.test_id()
                         aria-disabled=move || action.disabled()
                     >
-                        "Write"
+                        {label!(write)}
                     </button>
                     <button
                         type="button"

@@ -13,6 +13,7 @@ use model::ApiError;
 use model::experiments::fault::{Failure, Fault, Who};
 use model::experiments::measure::plan::{Plan, Planned, Question};
 use model::experiments::set_up::{SetUp, TRIALS};
+use model::label;
 use model::settings::{Behaviour, Settings};
 use view_model::measure::{repairs, words};
 use view_model::navigation::panel::Panel;
@@ -178,7 +179,7 @@ fn Start(
                 aria-disabled=move || action.disabled()
                 on:click=press
             >
-                {move || if measuring.runs() { "Stop" } else { "Start" }}
+                {move || if measuring.runs() { "Stop" } else { label!(start) }}
             </button>
             <span class="hint run-stage">
                 <span role="status" data-testid="measure-stage">

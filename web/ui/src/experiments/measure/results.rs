@@ -12,6 +12,7 @@ use crate::widgets::save::save_text;
 use crate::widgets::size::is_phone;
 use client::measure::rows;
 use model::experiments::measure::row::RowId;
+use model::label;
 use view_model::measure::files;
 use view_model::measure::group::Group;
 
@@ -46,7 +47,7 @@ pub fn Results(measuring: Measuring) -> impl IntoView {
     view! {
         <div class="scroll" id="runs" role="group" aria-label="Results" tabindex="-1">
             <p class="hint" hidden=move || !is_empty() || runs.get()>
-                "No trials yet. Press Start, or choose a question."
+                {concat!("No trials yet. Press ", label!(start), ", or choose a question.")}
             </p>
             <For each=move || Vec::from_iter(groups.read().iter().map(|group| group.id)) key=|id| *id let:id>
                 <Comparison id groups measuring delete />

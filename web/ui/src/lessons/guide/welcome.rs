@@ -15,6 +15,7 @@ use crate::state::shown::marked::Marked;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::program::Later;
 use client::page::reload::is_reload;
+use model::label;
 use model::recording::refusal;
 use model::settings::Settings;
 use view_model::navigation::open::{Layer, Menu};
@@ -262,7 +263,7 @@ fn Remarks(shown: Shown, marked: Marked) -> impl IntoView {
     };
     (
         list(
-            "Beyond basic Raft: see Settings",
+            concat!("Beyond basic Raft: see ", label!(settings)),
             "differences",
             differences,
         ),

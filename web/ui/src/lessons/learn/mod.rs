@@ -18,6 +18,7 @@ use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::focus::focus_first;
 use crate::widgets::program::Later;
+use model::label;
 
 use client::page::{address, files};
 
@@ -43,7 +44,7 @@ pub fn LearnButton(guide: GuideState) -> impl IntoView {
             aria-expanded=move || guide.lists.get().to_string()
             on:click=move |_| guide.lists.update(|open| *open = !*open)
         >
-            "Learn"
+            {label!(learn)}
         </button>
     }
 }

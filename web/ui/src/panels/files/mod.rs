@@ -21,6 +21,7 @@ use crate::widgets::save;
 use crate::widgets::time::time_of_day;
 use browser::clock;
 use model::Work;
+use model::label;
 use view_model::history::History;
 use view_model::navigation::control::Control;
 
@@ -39,7 +40,7 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
                     aria-disabled=move || action.disabled()
                     on:click=move |_| action.run(save::save(client.cluster(), None))
                 >
-                    "Save snapshot"
+                    {label!(save_snapshot)}
                 </button>
             </div>
             <ActionMessage action hook="cluster-told" />

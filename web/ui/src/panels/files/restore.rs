@@ -9,6 +9,7 @@ use super::open::files_of;
 use crate::state::live::Client;
 use crate::widgets::action::{ActionMessage, ActionStatus, Said};
 use model::api::status::NODES_MAX;
+use model::label;
 use model::settings::cluster_name;
 use view_model::text::figures;
 use view_model::text::number::{self, COUNT};
@@ -34,7 +35,11 @@ pub fn Restore(client: Client) -> impl IntoView {
             .get_untracked()
             .and_then(|input| files_of(&input).pop());
         let Some(chosen) = chosen else {
-            return action.refuse("Choose a file that “Save snapshot” created.");
+            return action.refuse(concat!(
+                "Choose a file that “",
+                label!(save_snapshot),
+                "” created."
+            ));
         };
         let name = match cluster_name(name.get_untracked().trim()) {
             Ok(name) => name,
@@ -94,7 +99,7 @@ pub fn Restore(client: Client) -> impl IntoView {
                     <span>"With an archive"</span>
                 </label>
                 <button class="primary" type="submit" data-testid="restore-go" aria-disabled=move || action.disabled()>
-                    "Restore"
+                    {label!(restore)}
                 </button>
             </div>
             <ActionMessage action hook="restore-told" />

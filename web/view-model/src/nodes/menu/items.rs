@@ -9,6 +9,7 @@ use crate::nodes::warning::warning;
 use crate::text::figures::count;
 use crate::text::node_names::nodes;
 use model::State;
+use model::label;
 use model::settings::Settings;
 
 impl MenuFacts {
@@ -210,7 +211,7 @@ impl MenuFacts {
             item(
                 Action::ExpireTimer,
                 &self.test_id("expire"),
-                "Time out",
+                label!(time_out),
                 explanation,
             )
         })

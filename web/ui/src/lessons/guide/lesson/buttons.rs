@@ -15,6 +15,7 @@ use client::experiments::Experiment;
 use leptos::html;
 use leptos::task::spawn_local;
 use leptos::web_sys::HtmlElement;
+use model::label;
 use view_model::navigation::control::Control;
 use wasm_bindgen::JsCast;
 
@@ -132,7 +133,7 @@ pub fn Buttons(
         Phase::Asks if own_button.with_untracked(Option::is_some) => trial.help(),
         Phase::Asks => trial
             .action
-            .say("Do the step first, or press Do it for me.".to_owned()),
+            .say(concat!("Do the step first, or press ", label!(do_it_for_me), ".").to_owned()),
         Phase::Works => {}
     };
     let other_hook = move || match phase.get() {
@@ -142,7 +143,7 @@ pub fn Buttons(
     let other_label = move || match phase.get() {
         Phase::Idle => "Run it for me",
         Phase::Over => "Run it again",
-        _ => "Do it for me",
+        _ => label!(do_it_for_me),
     };
     let other_is_off = move || match phase.get() {
         Phase::Idle => may_not() || !is_free(),

@@ -12,6 +12,7 @@ use crate::widgets::linked_text::linked;
 use crate::widgets::signal::set_if_changed;
 use crate::widgets::visible_text::sentence;
 use client::experiments::{Step, Taker};
+use model::label;
 use view_model::navigation::replays::ReplayInput;
 use view_model::prediction::is_yes_or_no;
 use view_model::text::glossary::{meaning, split};
@@ -38,7 +39,7 @@ pub fn Now(
     let now = move || trial.progress.get().now.unwrap_or_default();
     let missing = move || {
         if is_stopped.get() && !now().is_detour {
-            "Time has stopped. Step, or press Play.".into_any()
+            concat!("Time has stopped. Step, or press ", label!(play), ".").into_any()
         } else if step.read().has_button {
             // The browser may block the tab that it opens.
             linked(&now().missing)
