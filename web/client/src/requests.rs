@@ -195,6 +195,15 @@ impl Requests {
         !callers.is_empty() && callers.values().all(|(_, made_ms)| *made_ms < at_ms + 1.0)
     }
 
+    /// When the oldest open call was made, or infinity.
+    pub fn oldest_call_ms(&self) -> f64 {
+        let callers = self.callers.borrow();
+        callers
+            .values()
+            .next()
+            .map_or(f64::INFINITY, |(_, made_ms)| *made_ms)
+    }
+
     pub fn traffic(&self) -> Traffic {
         let counts = self.client.borrow().counts();
         Traffic {

@@ -78,6 +78,11 @@ pub const CASES: &[Entry] = &[
         write_outcomes::an_open_call_defers_the_cancellation
     )
     .waiting(),
+    entry!(
+        CHROMIUM,
+        write_outcomes::an_open_call_keeps_a_timed_out_write_alive
+    )
+    .waiting(),
     entry!(CHROMIUM, write_outcomes::a_nodes_view_follows_its_write),
     entry!(CHROMIUM, write_outcomes::an_overtaken_write_is_reported),
     entry!(

@@ -177,3 +177,22 @@ pub async fn an_answer_settles_only_its_own_write(case: &Case) -> Result<()> {
     ensure!(!is_hidden, "the second write can't be sent again");
     Ok(())
 }
+
+/// For the same reason, the next write doesn't cancel one that has timed out. So the form warns that their order may change.
+pub async fn an_open_call_keeps_a_timed_out_write_alive(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    let follower = tab.healthy(3).await? % 3 + 1;
+    tab.press_put().await?;
+    tab.call("pause", json!([follower])).await?;
+    tab.run(
+        "tabraft.put('a', '1', { node: args, timeoutMs: 600_000 })",
+        json!(follower),
+    )
+    .await?;
+    tab.choose("write-from", &follower.to_string()).await?;
+    tab.press("put").await?;
+    tab.fails("result", "TIMEOUT").await?;
+    tab.press("write-routed").await?;
+    tab.press_put().await?;
+    tab.claims("write-order", "certain=false").await.map(drop)
+}

@@ -50,6 +50,13 @@ impl Outcomes {
         }
     }
 
+    /// When the oldest open call of this tab was made, or infinity. No later write can be cancelled until that call has ended.
+    pub fn oldest_call_ms(&self) -> f64 {
+        self.peers.connection().map_or(f64::INFINITY, |connection| {
+            connection.requests.oldest_call_ms()
+        })
+    }
+
     async fn ask_until_known(
         &'static self,
         ticket: u64,

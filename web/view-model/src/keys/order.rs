@@ -28,6 +28,7 @@ pub struct SentWrite {
     pub key: String,
     /// The request in the words of the logs, such as "city = Oslo".
     pub label: String,
+    pub sent_ms: f64,
     pub progress: Progress,
 }
 
@@ -46,15 +47,19 @@ pub struct WriteOrder(Vec<SentWrite>);
 impl WriteOrder {
     /// Call this when the visitor makes a request about `key`. It forgets the writes whose order can no longer change.
     ///
-    /// With `has_session`, the next write tells the nodes to ignore the writes whose calls have ended.
-    pub fn on_request(&mut self, key: &str, has_session: bool) {
+    /// The next write tells the nodes to ignore the unanswered writes that were sent before `cancels_until_ms`. That is when the
+    /// tab's oldest open call was made. It is `None` if writes have no session.
+    pub fn on_request(&mut self, key: &str, cancels_until_ms: Option<f64>) {
         let waiting = self
             .0
             .iter()
             .filter(|write| write.progress == Progress::Waiting);
         let busy_keys = Vec::from_iter(waiting.map(|write| write.key.clone()));
         self.0.retain(|write| match write.progress {
-            Progress::Unanswered => !has_session && write.key == key,
+            Progress::Unanswered => {
+                write.key == key
+                    && cancels_until_ms.is_none_or(|until_ms| write.sent_ms >= until_ms)
+            }
             _ => busy_keys.contains(&write.key),
         });
     }
@@ -127,11 +132,12 @@ mod tests {
     use super::*;
 
     fn send(order: &mut WriteOrder, number: u64, key: &str, has_session: bool) {
-        order.on_request(key, has_session);
+        order.on_request(key, has_session.then_some(f64::INFINITY));
         order.on_sent(SentWrite {
             number,
             key: key.to_owned(),
             label: number.to_string(),
+            sent_ms: number as f64,
             progress: Progress::Waiting,
         });
     }
@@ -210,5 +216,16 @@ mod tests {
         let mut order = WriteOrder::default();
         (0..1000).for_each(|number| send(&mut order, number, "n", true));
         assert_eq!(order.0.len(), WRITES_MAX);
+    }
+
+    #[test]
+    fn an_older_open_call_keeps_an_unanswered_write_alive() {
+        for (oldest_call_ms, is_alive) in [(0.0, true), (1.5, false)] {
+            let mut order = WriteOrder::default();
+            send(&mut order, 1, "n", true);
+            order.on_progress(1, Progress::Unanswered);
+            order.on_request("n", Some(oldest_call_ms));
+            assert_eq!(order.0.len(), usize::from(is_alive));
+        }
     }
 }

@@ -109,7 +109,11 @@ impl LastRequest {
         self.stop_following();
         // With the paper's rules, a write may have no session. etcd has no sessions.
         let has_session = self.shown.capabilities.logs && !self.shown.is_paper.get_untracked();
-        self.order.write().on_request(&request.key, has_session);
+        let control = self.client.cluster().control().ok().filter(|_| has_session);
+        let cancels_until_ms = control.map(|control| control.outcomes.oldest_call_ms());
+        self.order
+            .write()
+            .on_request(&request.key, cancels_until_ms);
         self.request.set(Some(request.clone()));
         self.number.update_value(|number| *number += 1);
         Begun {
@@ -189,6 +193,7 @@ impl Begun {
                 number,
                 key: self.request.key.clone(),
                 label: self.request.label.clone(),
+                sent_ms: browser::clock::cluster_ms(),
                 progress: Progress::Waiting,
             })
         });
