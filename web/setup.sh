@@ -9,7 +9,7 @@
 #   web/setup.sh build     also what makes a release build smaller: wasm-opt, wasm-split and Chromium. It never uses sudo
 #   web/setup.sh browsers  also the other two browsers that split a release build
 #   web/setup.sh test      what `make test` needs: as for `serve`, and Chromium with its driver
-#   web/setup.sh test-all  everything: also axe-core and etcd
+#   web/setup.sh test-all  everything: also axe-core, etcd and a font
 #   web/setup.sh licences  cargo-about, for `make licences`
 #   web/setup.sh pictures  a virtual desktop, ffmpeg and the font Inter, for `make animation`
 #   web/setup.sh bench     also Dexie, which the benchmark compares with tabraft
@@ -300,6 +300,9 @@ get_webkit() {
   return 1
 }
 
+# The tests of the layout need the usual widths of letters. A bare Debian has only DejaVu Sans, which is much wider.
+get_font() { fc-list -q "Liberation Sans" 2>/dev/null || ! apt_has fonts-liberation || from_apt "the tests of the layout" fonts-liberation; }
+
 get_etcd() { { have etcd || from_deb etcd-server etcd; } && { have etcdctl || from_deb etcd-client etcdctl; }; }
 
 # `cargo test` runs the manual's functions in these languages. Only CI must have all of them.
@@ -356,6 +359,7 @@ for_test() {
 for_all() {
   for_browsers
   optional "ESLint and TypeScript" get_linters
+  optional "the font Liberation" get_font
   optional axe-core from_npm axe-core "$AXE"
   optional etcd get_etcd
 }
