@@ -83,6 +83,11 @@ pub const CASES: &[Entry] = &[
         write_outcomes::an_open_call_keeps_a_timed_out_write_alive
     )
     .waiting(),
+    entry!(
+        CHROMIUM,
+        write_outcomes::a_repeated_write_names_the_first_one
+    )
+    .waiting(),
     entry!(CHROMIUM, write_outcomes::a_nodes_view_follows_its_write),
     entry!(CHROMIUM, write_outcomes::an_overtaken_write_is_reported),
     entry!(

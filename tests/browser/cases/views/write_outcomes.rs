@@ -196,3 +196,23 @@ pub async fn an_open_call_keeps_a_timed_out_write_alive(case: &Case) -> Result<(
     tab.press_put().await?;
     tab.claims("write-order", "certain=false").await.map(drop)
 }
+
+/// The visitor presses *Write* again after a timeout. What becomes of the second write says nothing about the first.
+pub async fn a_repeated_write_names_the_first_one(case: &Case) -> Result<()> {
+    let tab = case
+        .open_healthy(3, "&check_quorum=off&revive=manual")
+        .await?;
+    let leader = tab.healthy(3).await?;
+    tab.put("city", "Bern").await?;
+    tab.call_each("crash", (1..=3).filter(|id| *id != leader))
+        .await?;
+    for value in ["Oslo", "Rome"] {
+        tab.fill("key", "city").await?;
+        tab.fill("value", value).await?;
+        tab.press("put").await?;
+        tab.says("result", &format!("city = {value}")).await?;
+        tab.fails("result", "TIMEOUT").await?;
+    }
+    tab.says("write-order", "city = Oslo").await?;
+    tab.picture("repeated-write").await
+}

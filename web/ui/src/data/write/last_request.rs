@@ -238,16 +238,24 @@ impl Begun {
     }
 }
 
-/// The result of the last request, below a heading that names the request. A warning follows if an earlier write came after it.
+/// The result of the last request, below a heading that names the request. A warning follows if an earlier write came after it,
+/// or has no answer.
 #[component]
 pub fn RequestResult(last: LastRequest) -> impl IntoView {
     let title = Memo::new(move |_| last.title());
     let reordering = Memo::new(move |_| last.order.read().reordering());
+    let warning = Memo::new(move |_| {
+        let doubt = || last.order.read().earlier_doubt(last.number.get_value());
+        reordering
+            .get()
+            .map(|found| found.sentence())
+            .or_else(doubt)
+    });
     let claims = move || Some(format!("certain={}", reordering.get()?.indexes.is_some()));
     view! {
         <ActionMessage action=last.action hook="result" title />
         <p class="reordered" role="status" data-testid="write-order" data-claims=claims>
-            {move || reordering.get().map(|found| visible_text::sentence(&found.sentence()))}
+            {move || warning.get().map(|sentence| visible_text::sentence(&sentence))}
         </p>
     }
 }
