@@ -98,12 +98,8 @@ impl Controls {
             can_wipe: !capabilities.time,
             can_change_members: self.can_change_members(),
         };
-        let allowed = Memo::new(move |_| {
-            self.live.recorded.track();
-            let mut status = self.live.status.get();
-            status.mark_wiped(|id| self.live.history.read_value().is_wiped(id, PRESENT));
-            AllowedVerbs::new(&status, id, access)
-        });
+        let allowed =
+            Memo::new(move |_| AllowedVerbs::new(&self.live.status_with_wiped(), id, access));
         NodeControls {
             controls: self,
             id,

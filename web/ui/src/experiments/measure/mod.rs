@@ -72,7 +72,7 @@ impl Measuring {
             {
                 return Repairs::default();
             }
-            Repairs::find(&live.status.read(), &live.faults.read())
+            Repairs::find(&live.status_with_wiped(), &live.faults.read())
         });
         Self {
             client,

@@ -189,6 +189,14 @@ impl Live {
         )
     }
 
+    /// The status, in which a member with an erased disk has already failed, although it hasn't tried to start yet.
+    pub fn status_with_wiped(self) -> Status {
+        self.recorded.track();
+        let mut status = self.status.get();
+        status.mark_wiped(|id| self.history.read_value().is_wiped(id, PRESENT));
+        status
+    }
+
     /// Whether a node has crashed. To Raft, the end of a tab is a crash.
     pub fn has_crashed(self, id: u64) -> bool {
         matches!(
