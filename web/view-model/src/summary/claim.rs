@@ -208,7 +208,7 @@ Absence::Failed(code) => format!(
             }
             Self::MajorityLost { newest: Some(ARCHIVE) } => "New nodes can continue with what is left in the archive. Other committed writes are lost.".to_owned(),
 Self::MajorityLost { newest: Some(id) } => format!(
-                "New nodes can continue with node {id}'s data. Committed writes that it lacks are lost, and uncommitted or discarded writes in its log can return."
+                "New nodes can continue with node {id}'s data. Writes that it lacks are lost. Uncommitted and discarded ones can return."
             ),
             Self::MajorityLost { newest: None } => {
                 "New nodes can start empty. All committed writes are lost.".to_owned()

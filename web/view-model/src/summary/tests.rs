@@ -237,7 +237,7 @@ fn no_quorum_and_data_lost() {
     // Node 1 is intact and has only run out of space.
     let mut status = failed_by(with(cluster(3), &down), Code::Damaged);
     status.nodes[0].problem_code = Some(Code::StorageFull);
-    let text = "Node 1 has failed: disk is full. Nodes 2 and 3 have lost their data. New nodes can continue with node 1's data. Committed writes that it lacks are lost, and uncommitted or discarded writes in its log can return.";
+    let text = "Node 1 has failed: disk is full. Nodes 2 and 3 have lost their data. New nodes can continue with node 1's data. Writes that it lacks are lost. Uncommitted and discarded ones can return.";
     let help = Some(Help::Continue(Some(1)));
     check(&status, &[], Badge::NoQuorum, text, help);
 }
