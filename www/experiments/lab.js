@@ -92,6 +92,9 @@ const shown = (call, request) => {
   return call;
 };
 
+/** Takes the last request off the map, because it belongs to what was done before this experiment. */
+export const forgetRequest = () => dispatchEvent(new CustomEvent("tabraftrequest", { detail: [] }));
+
 /** As in `tabraft`, for the requests that a step is about. The map shows these. */
 export const client = {
   /** @type {typeof tabraft.put} */

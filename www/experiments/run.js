@@ -3,7 +3,7 @@
 import { Moved, noteDurably } from "./changes.js";
 import { CLEAR_LINKS, Conditions } from "./conditions.js";
 import { hideInside, showInside } from "./inside.js";
-import { Astray, EVERY_MS, Lab, isSetback, isSimulated, noticeOf, obstacle, play, retryOnTimeout, sleep, valueOf } from "./lab.js";
+import { Astray, EVERY_MS, Lab, forgetRequest, isSetback, isSimulated, noticeOf, obstacle, play, retryOnTimeout, sleep, valueOf } from "./lab.js";
 import { Attempt } from "./step.js";
 import { save } from "./stored.js";
 
@@ -144,6 +144,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
   // The panel hides the logs. Steps that need it open it.
   showInside();
   if (!turn.taken) {
+    forgetRequest();
     tell(0, "now", "Starting…", "", { isPreparing: true });
     await prepare(experiment, lab);
   }

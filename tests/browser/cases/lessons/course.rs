@@ -341,6 +341,8 @@ pub async fn course_returns_to_its_beginning(case: &Case) -> Result<()> {
     tab.until("location.search.startsWith('?story=raft')")
         .await?;
     finish(&tab, "the story").await?;
+    // The tour is done, so the button must not announce it.
+    tab.says("story-next", "Continue").await?;
     tab.press("story-next").await?;
     tab.until("location.search.startsWith('?story=three-or-five')")
         .await

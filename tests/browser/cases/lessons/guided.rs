@@ -351,3 +351,14 @@ async fn every_step_has_words(tab: &Tab) -> Result<()> {
     ensure!(wrong.is_empty(), "{wrong:#?}");
     Ok(())
 }
+
+/// The map doesn't show an earlier request as if it were the lesson's.
+pub async fn an_experiment_begins_without_a_request(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&experiment=stale-leader").await?;
+    tab.press_put().await?;
+    tab.says("client", "greeting").await?;
+    tab.press("let-me").await?;
+    waits(&tab, 0).await?;
+    tab.until("!the('client').textContent.includes('greeting')")
+        .await
+}

@@ -19,6 +19,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, experiments::experiments_run_on).quick(),
     entry!(CHROMIUM, guided::experiments_by_hand),
     entry!(CHROMIUM, guided::map_shows_the_requests_of_an_experiment),
+    entry!(CHROMIUM, guided::an_experiment_begins_without_a_request),
     entry!(CHROMIUM, guided::learn),
     entry!(CHROMIUM, quick_visitor::quick_visitor_begins_the_tour).quick(),
     entry!(CHROMIUM, quick_visitor::quick_visitor_takes_lessons),

@@ -85,7 +85,11 @@ impl Requests {
     }
 
     /// `detail` has the call's promise, and then its key, the value if it writes, the chosen node, and whether it is a stale read.
+    /// It is empty when an experiment begins.
     async fn track_experiment(self, detail: Array) {
+        if detail.length() == 0 {
+            return self.own.set(None);
+        }
         let Ok((key, value, node, is_stale)) =
             serde_wasm_bindgen::from_value::<(String, Option<String>, _, bool)>(detail.get(1))
         else {

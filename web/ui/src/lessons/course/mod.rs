@@ -64,6 +64,8 @@ pub struct Place {
     pub number: usize,
     pub count: usize,
     pub next: Option<Lesson>,
+    /// Whether `next` is another lesson than the one that follows in this topic.
+    pub skips_ahead: bool,
 }
 
 impl Place {
@@ -79,11 +81,15 @@ impl Place {
             let (course, lesson) = (catalog.course.read(), lesson());
             let (topic, number) = course.place(&lesson)?;
             let lessons = catalog.lessons(&experiments::list());
+            let next = resume(&course, &lessons, &lesson, &lesson);
+            let following = topic.path.get(number);
             Some(Self {
+                skips_ahead: following.is_some()
+                    && following != next.as_ref().map(|next| &next.name),
                 topic: topic.title.clone(),
                 number,
                 count: topic.path.len(),
-                next: resume(&course, &lessons, &lesson, &lesson),
+                next,
                 lesson,
             })
         });

@@ -230,11 +230,17 @@ fn Chapters(reader: Reader, topic: Signal<Option<String>>) -> impl IntoView {
 #[component]
 fn Buttons(reader: Reader, forward: Callback<bool>, place: Memo<Option<Place>>) -> impl IntoView {
     let skips = move || reader.question.read().is_some() && reader.response().picks.is_empty();
+    // The last step's own label announces the topic's next lesson. If that one is done, the button leads elsewhere.
+    let leaves_topic_early = move || {
+        reader.is_at_end()
+            && reader.step().link.is_empty()
+            && place.get().is_some_and(|place| place.skips_ahead)
+    };
     let label = move || match reader.step().next {
         _ if reader.is_trying() => word!("Back to the story"),
         _ if skips() => word!("Skip the question"),
         _ if reader.question.read().is_none() && reader.next_question().is_some() => word!("Next"),
-        next if !next.is_empty() => next,
+        next if !next.is_empty() && !leaves_topic_early() => next,
         _ if reader.is_at_end() && place.get().is_some_and(|place| place.number == place.count) => {
             word!("Continue: next topic")
         }
