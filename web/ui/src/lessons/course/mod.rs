@@ -7,9 +7,11 @@ pub mod exercises;
 pub mod finished;
 
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 use serde::de::DeserializeOwned;
 
 use self::catalog::{Catalog, Lesson};
+use crate::widgets::program;
 use browser::web_storage;
 use client::experiments;
 use client::page::{files, home, linked_file};
@@ -71,17 +73,34 @@ pub struct Place {
 impl Place {
     /// Of the open lesson, if that is on the path. Also remembers the visit.
     pub fn of(lesson: impl Fn() -> String + Copy + Send + Sync + 'static) -> Memo<Option<Self>> {
-        let catalog = Catalog::default();
+        let course = RwSignal::new(Course::default());
         // Learn says why it doesn't load.
-        catalog.load();
+        spawn_local(async move { _ = course.try_set(load().await.unwrap_or_default()) });
+        // Only the next lesson needs the catalog. Waiting keeps its parsers out of the first download.
+        let catalog = Catalog::default();
+        let is_whole = program::whole();
+        Effect::new(move |_| {
+            if is_whole.get() {
+                catalog.load();
+            }
+        });
         let changed =
             window_event_listener_untyped(experiments::CHANGED, move |_| catalog.progress.notify());
         on_cleanup(move || changed.remove());
         let place = Memo::new(move |_| {
-            let (course, lesson) = (catalog.course.read(), lesson());
+            let (course, lesson) = (course.read(), lesson());
             let (topic, number) = course.place(&lesson)?;
-            let lessons = catalog.lessons(&experiments::list());
-            let next = resume(&course, &lessons, &lesson, &lesson);
+            let has_catalog = !catalog.course.read().0.is_empty();
+            let next = has_catalog
+                .then(|| {
+                    resume(
+                        &course,
+                        &catalog.lessons(&experiments::list()),
+                        &lesson,
+                        &lesson,
+                    )
+                })
+                .flatten();
             let following = topic.path.get(number);
             Some(Self {
                 skips_ahead: following.is_some()
