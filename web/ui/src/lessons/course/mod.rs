@@ -46,6 +46,15 @@ pub fn visited() -> String {
         .unwrap_or_default()
 }
 
+/// An experiment gets a cluster of its own.
+fn link(lesson: &str) -> String {
+    let id = lesson.strip_prefix("experiment=");
+    let experiment = experiments::list()
+        .into_iter()
+        .find(|experiment| Some(&*experiment.id) == id);
+    experiment.map_or_else(|| format!("?{lesson}"), |experiment| experiment.lesson)
+}
+
 /// The lesson that the course offers after a visit to `visited`. It leaves out the lessons that the visitor has finished or
 /// skipped, and `except`.
 pub fn resume(course: &Course, lessons: &[Lesson], visited: &str, except: &str) -> Option<Lesson> {
@@ -65,7 +74,9 @@ pub struct Place {
     /// The lesson's number in its topic, and how many that has.
     pub number: usize,
     pub count: usize,
+    /// `None` after the last lesson, and until the catalog has loaded.
     pub next: Option<Lesson>,
+    next_link: String,
     /// Whether `next` is another lesson than the one that follows in this topic.
     pub skips_ahead: bool,
 }
@@ -102,8 +113,20 @@ impl Place {
                 })
                 .flatten();
             let following = topic.path.get(number);
+            // Somebody who goes on before the catalog has loaded gets the following lesson, whether that is done or not.
+            let next_link = if has_catalog {
+                next.as_ref().map(|next| next.link.clone())
+            } else {
+                course
+                    .path()
+                    .skip_while(|other| **other != lesson)
+                    .nth(1)
+                    .map(|name| link(name))
+            };
             Some(Self {
-                skips_ahead: following.is_some()
+                next_link: next_link.unwrap_or_else(learn_link),
+                skips_ahead: has_catalog
+                    && following.is_some()
                     && following != next.as_ref().map(|next| &next.name),
                 topic: topic.title.clone(),
                 number,
@@ -125,9 +148,7 @@ impl Place {
     }
 
     pub fn next_link(&self) -> String {
-        self.next
-            .as_ref()
-            .map_or_else(learn_link, |next| next.link.clone())
+        self.next_link.clone()
     }
 
     /// Returns the link to the next lesson. From now on, the course doesn't lead back to this one.
