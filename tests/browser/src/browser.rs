@@ -372,6 +372,10 @@ impl Browser {
 
     /// Closes a tab. This also works if its process was killed.
     pub async fn close(&self, window: &WindowHandle) -> Result<()> {
+        // The browser would exit with its last tab. Whether an earlier case has left another one must not matter.
+        if self.windows().await? == std::slice::from_ref(window) {
+            self.new_window().await?;
+        }
         let mut session = self.session.lock().await;
         let session = session.as_mut().context("the browser isn't running")?;
         session.current = None;

@@ -146,8 +146,6 @@ pub async fn lesson_hands_nodes_over(case: &Case) -> Result<()> {
 
 /// An experiment that needs another cluster, or replaces members, starts in its own with one press.
 pub async fn experiments_get_their_cluster(case: &Case) -> Result<()> {
-    // Closing the last tab would end the browser.
-    Tab::open_blank(&case.browser).await?;
     for id in ["figure-7", "members"] {
         let tab = case.open(id, &format!("&nodes=3&experiment={id}")).await?;
         tab.says_exactly("remove-obstacle", "Start").await?;
@@ -158,8 +156,10 @@ pub async fn experiments_get_their_cluster(case: &Case) -> Result<()> {
         .await?;
         tab.press("stop-it").await?;
         if id == "members" {
+            // It is the last lesson of its topic, and no other one is done. The link knows that once the catalog has loaded.
+            tab.until("the('skip-lesson')?.search === '?story=raft'")
+                .await?;
             tab.press("skip-lesson").await?;
-            // It is the last lesson of its topic, and no other one is done.
             tab.until("location.search.startsWith('?story=raft')")
                 .await?;
         }
@@ -350,8 +350,6 @@ pub async fn course_returns_to_its_beginning(case: &Case) -> Result<()> {
 
 /// An experiment runs neither in the cluster of another one, nor in the stopped simulation that a script has left behind.
 pub async fn lesson_inherits_no_state(case: &Case) -> Result<()> {
-    // Closing the last tab would end the browser.
-    Tab::open_blank(&case.browser).await?;
     for (query, first) in [
         (
             "?cluster=try-pre-vote-lesson&engine=sim&experiment=pre-vote",

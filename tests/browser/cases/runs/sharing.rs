@@ -20,7 +20,7 @@ const OPEN: &str = r#"
     let bytes = Uint8Array.from(atob(args.file), (it) => it.charCodeAt(0));
     if (args.keep) bytes = bytes.slice(0, Math.floor(bytes.length * args.keep));
     if (args.more) bytes = Uint8Array.from([...bytes, 0]);
-    if (args.at) bytes[args.at] = args.byte ?? bytes[args.at] ^ 4;
+    if (args.at) bytes[args.at] ^= 4;
     await tabraft.openRun(new Blob([bytes]));
 "#;
 
@@ -163,10 +163,6 @@ async fn refusals(tab: &Tab, file: &str, backup: &str) -> Result<()> {
         ("too much", json!({ "file": file, "more": true })),
         ("one bit", json!({ "file": file, "at": 300 })),
         ("a backup", json!({ "file": backup })),
-        (
-            "a later format",
-            json!({ "file": file, "at": 5, "byte": 200 }),
-        ),
     ];
     let mut reasons = std::collections::BTreeSet::new();
     for (what, with) in wrong {

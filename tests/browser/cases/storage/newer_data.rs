@@ -135,7 +135,7 @@ pub async fn a_newer_archive_is_left_alone(case: &Case) -> Result<()> {
                 tab.refuses("restoreFromArchive", json!([]), "ARCHIVE_LOST")
                     .await?;
             }
-            case.browser.close_all().await?;
+            tab.close().await?;
         }
     }
     Ok(())
