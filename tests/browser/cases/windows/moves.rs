@@ -89,6 +89,11 @@ pub async fn hung_disk_keeps_a_node_in_its_page(case: &Case) -> Result<()> {
     first.says("outside-told", "its disk hangs").await?;
     first.claims("help", "OpenWindow(3)").await?;
     window.close().await?;
+    // The closed window's worker waits for the node's lock a moment longer.
+    page.until(
+        "!(await navigator.locks.query()).pending.some(({ name }) => name.endsWith(':node:2'))",
+    )
+    .await?;
 
     let error = error_of(page.call("openTab", json!([2])).await)?;
     ensure!(

@@ -19,6 +19,10 @@ impl Nodes {
     pub async fn open_tab(&'static self, id: u64) -> Result<(), ApiError> {
         let before = self.prepare_move(id).await?;
         let url = address::for_host(&self.peers.page.name, id)?;
+        // A tab that was waiting for the node may just have been closed.
+        if self.peers.state().awaited.contains(&id) {
+            self.peers.query_locks().await;
+        }
         // Safari opens a tab only before anything else has been waited for.
         if !self.peers.state().awaited.contains(&id) {
             // With `noopener`, it gets its own process, and the browser doesn't tell whether it has opened.
