@@ -41,6 +41,73 @@ pub struct Heading {
     pub details: Option<String>,
 }
 
+/// A write that the visitor has made, and that got no answer.
+#[derive(Clone, Debug, PartialEq)]
+pub struct UnansweredWrite {
+    /// Unique in this tab. Later writes have higher numbers.
+    pub number: u64,
+    /// When the write was sent, on the cluster's clock.
+    pub sent_ms: f64,
+    /// When the call gave up, or when the write was known to be discarded if that came first.
+    pub at_ms: f64,
+    /// The request in the words of the logs, such as "city = Oslo". It contains the visitor's own text.
+    pub label: String,
+    pub kind: RequestKind,
+    pub has_timed_out: bool,
+    /// `None` until the nodes have been asked.
+    pub outcome: Option<WriteOutcome>,
+}
+
+/// What a list says about an [`UnansweredWrite`].
+#[derive(Clone, Debug, PartialEq)]
+pub struct WriteRow {
+    pub tone: Tone,
+    /// Follows the write's label: "timed out." or "got no answer."
+    pub ending: &'static str,
+    /// "Still open", "Committed", "Discarded" or "Unknown".
+    pub verdict: &'static str,
+    /// One short sentence for a closed row.
+    pub brief: String,
+    /// The text of the open row.
+    pub details: String,
+    /// The outcome as tests read it.
+    pub claims: String,
+}
+
+impl UnansweredWrite {
+    pub fn row(&self) -> WriteRow {
+        let ending = if self.has_timed_out {
+            "timed out."
+        } else {
+            "got no answer."
+        };
+        let Some(outcome) = &self.outcome else {
+            let asking = "The page is asking the nodes about it.";
+            return WriteRow {
+                tone: Tone::Doubtful,
+                ending,
+                verdict: "Still open",
+                brief: asking.to_owned(),
+                details: asking.to_owned(),
+                claims: "Asking".to_owned(),
+            };
+        };
+        WriteRow {
+            tone: tone(outcome, self.kind),
+            ending,
+            verdict: match outcome {
+                WriteOutcome::Committed { .. } => "Committed",
+                WriteOutcome::Discarded(_) => "Discarded",
+                WriteOutcome::Open(_) => "Still open",
+                WriteOutcome::Unknown(_) => "Unknown",
+            },
+            brief: brief(outcome, self.kind).to_owned(),
+            details: describe(outcome, self.kind),
+            claims: format!("{outcome:?}"),
+        }
+    }
+}
+
 /// `outcome` is `None` if the write hasn't been followed, for example because it was never sent.
 pub fn heading(
     kind: RequestKind,
@@ -77,24 +144,16 @@ pub fn heading(
         (Call::Failed(_), _) => return plain(Tone::Bad, "failed"),
     };
     let is_timeout = error.is_none_or(|error| error.code == Code::Timeout);
-    let (tone, verdict) = match outcome {
+    let verdict = match outcome {
         WriteOutcome::Committed {
             effect: Some(false),
             ..
-        } => (
-            Tone::Neutral,
-            "was committed after all, but changed nothing",
-        ),
-        WriteOutcome::Committed { effect: None, .. }
-            if matches!(kind, RequestKind::Swap | RequestKind::Edit) =>
-        {
-            (Tone::Neutral, "was committed after all")
-        }
-        WriteOutcome::Committed { .. } => (Tone::Good, "was committed after all"),
-        WriteOutcome::Discarded(_) => (Tone::Bad, "was discarded"),
-        WriteOutcome::Open(_) if is_timeout => (Tone::Doubtful, "timed out"),
-        WriteOutcome::Open(_) => (Tone::Doubtful, "is still open"),
-        WriteOutcome::Unknown(_) => (Tone::Doubtful, "has an unknown outcome"),
+        } => "was committed after all, but changed nothing",
+        WriteOutcome::Committed { .. } => "was committed after all",
+        WriteOutcome::Discarded(_) => "was discarded",
+        WriteOutcome::Open(_) if is_timeout => "timed out",
+        WriteOutcome::Open(_) => "is still open",
+        WriteOutcome::Unknown(_) => "has an unknown outcome",
     };
     // The first sentence of any other error is its cause, such as "Node 2 did not lead". The rest guesses at the outcome.
     let cause = error
@@ -107,10 +166,39 @@ pub fn heading(
         sentences.push("The archive may not have it yet.".to_owned());
     }
     Some(Heading {
-        tone,
+        tone: tone(outcome, kind),
         verdict,
         details: Some(sentences.join(" ")),
     })
+}
+
+fn tone(outcome: &WriteOutcome, kind: RequestKind) -> Tone {
+    match outcome {
+        WriteOutcome::Committed { effect, .. } => match (kind, effect) {
+            (_, Some(false)) | (RequestKind::Swap | RequestKind::Edit, None) => Tone::Neutral,
+            _ => Tone::Good,
+        },
+        WriteOutcome::Discarded(_) => Tone::Bad,
+        WriteOutcome::Open(_) | WriteOutcome::Unknown(_) => Tone::Doubtful,
+    }
+}
+
+/// What the outcome means for the key, in one short sentence.
+fn brief(outcome: &WriteOutcome, kind: RequestKind) -> &'static str {
+    match outcome {
+        WriteOutcome::Committed { effect, .. } => match (kind, effect) {
+            (RequestKind::Delete, Some(false)) => "The key did not exist.",
+            (RequestKind::Edit, Some(false)) => "The key had changed since you copied it.",
+            (_, Some(false)) => "The comparison failed.",
+            (RequestKind::Swap | RequestKind::Edit, None) => {
+                "Whether the comparison matched is unknown."
+            }
+            _ => "It has taken effect.",
+        },
+        WriteOutcome::Discarded(_) => "It will never take effect.",
+        WriteOutcome::Open(_) => "It may still take effect.",
+        WriteOutcome::Unknown(_) => "Read the key to see its current value.",
+    }
 }
 
 fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {

@@ -12,6 +12,7 @@ use crate::state::live::{Client, Live, Reports, updates};
 use crate::state::navigation::Navigation;
 use crate::state::shown::Shown;
 use crate::state::shown::player::Player;
+use crate::state::unanswered::UnansweredWrites;
 use crate::widgets::action::{Situation, Viewing};
 use crate::widgets::{focus, program};
 use client::kinds::room::server::Room;
@@ -51,6 +52,7 @@ impl AppState {
             acted: Trigger::new(),
         });
         provide_context(Situation(Memo::new(move |_| live.situation())));
+        UnansweredWrites::provide();
 
         let room = cluster.room().map(|_| room::follow(client));
         focus::keep(live.status);

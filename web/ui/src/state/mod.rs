@@ -4,9 +4,11 @@
 //! - [`shown`]: the moment that is shown, and nothing else. Its `player` chooses that moment.
 //! - [`navigation`]: what is open, highlighted or announced; [`replay`]: slow motion
 //! - [`choice`]: which node a form asks
+//! - [`unanswered`]: the visitor's writes that got no answer
 
 pub mod choice;
 pub mod live;
 pub mod navigation;
 pub mod replay;
 pub mod shown;
+pub mod unanswered;
