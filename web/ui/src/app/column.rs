@@ -11,7 +11,6 @@ use crate::data::keys::recent::{KeyList, RecentKeys};
 use crate::data::write::Write;
 use crate::data::write::counter::Counter;
 use crate::data::write::judge::Verdict;
-use crate::experiments::last_result::LastResult;
 use crate::experiments::measure::Measuring;
 use crate::lessons::guide::Guide;
 use crate::lessons::narrator::Narrator;
@@ -66,7 +65,6 @@ pub fn Column(
                         <Guide guide client controls player virtual_time summary marked>
                             <Later or=move || replay.is_on()>
                                 <Narrator shown />
-                                <LastResult shown measuring />
                             </Later>
                         </Guide>
                     }

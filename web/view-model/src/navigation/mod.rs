@@ -1,5 +1,5 @@
 //! The state machine that decides what the page shows besides the cluster: which panel, menu and node are open, what a
-//! lesson highlights, which result the side column has, and when a replay starts and ends.
+//! lesson highlights, and when a replay starts and ends.
 //!
 //! It works like the core's node. The UI passes an [`Input`] to [`Navigation::handle`], draws the new state, and carries out
 //! the returned [`Command`]s. The machine reads everything else through the trait [`Page`], so tests need no browser.
@@ -7,7 +7,6 @@
 //! - [`open`]: the panel, the menu and the inspected node
 //! - [`control`]: the names of the controls that get the focus or a highlight
 //! - [`replays`]: the replay that is offered or shown; [`pending`]: what a new replay still waits for
-//! - [`result`]: the result in the side column
 
 pub mod control;
 pub mod open;
@@ -15,14 +14,12 @@ pub mod page;
 pub mod panel;
 pub mod pending;
 pub mod replays;
-pub mod result;
 
 use self::control::Control;
 use self::open::{Layer, Menu, Open};
 use self::page::{Facts, Page};
 use self::panel::Panel;
 use self::replays::{ReplayInput, Replays};
-use self::result::{Results, SideResult};
 use crate::replay::Scene;
 use std::sync::Arc;
 
@@ -40,7 +37,6 @@ pub enum Input {
     Leave(Layer),
     /// Escape was pressed, and no control has handled it.
     Escape,
-    CloseResult,
     /// A node has won an election. It is a failover if this page had seen another leader before.
     Elected {
         is_failover: bool,
@@ -73,7 +69,6 @@ pub struct Timer(u64);
 pub struct Navigation {
     open: Open,
     replays: Replays,
-    results: Results,
     /// The facts at the last input. Comparing them with the new ones tells what has happened.
     facts: Facts,
     is_program_loaded: bool,
@@ -86,7 +81,6 @@ impl Navigation {
         // What has happened in the page came first. Otherwise it could end what this input begins.
         let before = std::mem::replace(&mut self.facts, page.facts());
         self.open.follow(&before, &self.facts);
-        self.results.follow(&self.facts);
         self.follow_with_replay(&before, page);
         match input {
             Input::PageChanged => {}
@@ -95,11 +89,10 @@ impl Navigation {
             Input::Close(layer) => self.close_layer(layer),
             Input::Leave(layer) => self.open.close(layer),
             Input::Escape => self.escape(),
-            Input::CloseResult => self.results.clear(),
             Input::Elected { is_failover } => self.on_election(is_failover, page),
             Input::Jumped => {
                 self.replays.withdraw_offer();
-                self.results.clear_failover();
+                self.replays.failover = None;
             }
             Input::ProgramLoaded => self.is_program_loaded = true,
             Input::TimerExpired(timer) => self.on_timer(timer, page),
@@ -125,13 +118,6 @@ impl Navigation {
     /// The controls that the current step of a lesson refers to.
     pub fn highlighted(&self) -> &[Control] {
         &self.facts.lesson.highlighted
-    }
-
-    /// The result that the side column shows. It is about the present, so the past has none.
-    pub fn result(&self) -> Option<&SideResult> {
-        self.results
-            .current()
-            .filter(|_| !self.facts.moment.is_past)
     }
 
     pub fn replays(&self) -> &Replays {

@@ -1,7 +1,6 @@
 //! What the navigation knows about the rest of the page.
 
 use super::control::Control;
-use super::result::Installed;
 use crate::replay::Scene;
 use model::{State, Status};
 
@@ -54,10 +53,6 @@ pub struct Facts {
     pub runs_opened: u64,
     /// The sequence number of the newest event that reports a closed tab.
     pub last_closed_tab: Option<u64>,
-    /// The leader on the map, if a majority of the voters works.
-    pub working_leader: Option<u64>,
-    /// The snapshot that was installed last, while that is still news.
-    pub installed: Option<Installed>,
 }
 
 /// The cluster as it is now.

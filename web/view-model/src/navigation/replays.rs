@@ -49,6 +49,7 @@ pub struct Replay {
 #[derive(Default)]
 pub struct Replays {
     pub(super) pending: PendingReplays,
+    pub(super) failover: Option<Failover>,
     offered: Option<Replay>,
     offering_step: Option<usize>,
     /// The replay that was opened last, and the index of its current scene.
@@ -60,6 +61,11 @@ pub struct Replays {
 }
 
 impl Replays {
+    /// The last election, if it replaced a leader that this tab had seen. The nodes' windows sum it up.
+    pub fn failover(&self) -> Option<&Failover> {
+        self.failover.as_ref()
+    }
+
     /// What the replay is about that the visitor can open.
     pub fn offered(&self) -> Option<Topic> {
         self.offered.as_ref().map(|replay| replay.topic)
@@ -109,7 +115,7 @@ impl Replays {
 
 impl Navigation {
     pub(super) fn on_election(&mut self, is_failover: bool, page: &dyn Page) {
-        self.results.clear_failover();
+        self.replays.failover = None;
         if self.facts.lesson.skips_replays || self.facts.is_measuring {
             self.replays.pending.election = None;
             return self.replays.withdraw_offer();
@@ -177,12 +183,8 @@ impl Navigation {
         }
         let scenes = page.scenes(pending.subject);
         // A running lesson explains the failover itself.
-        if topic == Topic::Election
-            && pending.is_awaited
-            && !self.facts.lesson.is_running
-            && let Some(failover) = Failover::new(&scenes)
-        {
-            self.results.announce(failover, &self.facts);
+        if topic == Topic::Election && pending.is_awaited && !self.facts.lesson.is_running {
+            self.replays.failover = Failover::new(&scenes);
         }
         if !self.replays.offer(topic, scenes) || !pending.is_awaited {
             return;
@@ -258,8 +260,10 @@ impl Navigation {
     /// is the cause that the visitor wants to read.
     fn renew_election(&mut self, page: &dyn Page) {
         let scenes = page.scenes(Subject::LastElection);
-        if let Some(failover) = Failover::new(&scenes) {
-            self.results.renew(failover);
+        if let Some(old) = &mut self.replays.failover
+            && let Some(new) = Failover::new(&scenes).filter(|new| new.term == old.term)
+        {
+            *old = new;
         }
         let scenes: Vec<_> = scenes.into_iter().map(Arc::new).collect();
         // Returns whether the replay has changed.

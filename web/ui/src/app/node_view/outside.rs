@@ -14,7 +14,6 @@ use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::{focus_shown, focus_where_it_is, is_lost};
 use model::experiments::ledger::Ledger;
-use view_model::navigation::result::SideResult;
 use view_model::node_view::outside::{headline, next_step};
 use view_model::summary::{Help, Summary};
 
@@ -40,7 +39,7 @@ pub fn Outside(
                     status,
                     badge.get(),
                     &shown.windows(),
-                    navigation.result().as_ref().and_then(SideResult::failover),
+                    navigation.failover().as_ref(),
                 )
             })
         })

@@ -10,7 +10,6 @@ use crate::state::shown::Shown;
 use crate::widgets::signal::set_if_changed;
 use browser::web_storage;
 use model::protocol::storage_keys::local;
-use view_model::navigation::result::SideResult;
 use view_model::node_view::suggestion::{Observed, Prompt, Suggestion};
 use view_model::summary::Summary;
 
@@ -47,13 +46,13 @@ impl Suggestions {
 
         let navigation = Navigation::get();
         let assessment = Memo::new(move |_| {
-            let result = navigation.result();
+            let failover = navigation.failover();
             shown.status(|status| {
                 let cluster = Observed {
                     status,
                     summary: &summary.read(),
                     settings: &controls.settings.read(),
-                    failover: result.as_ref().and_then(SideResult::failover),
+                    failover: failover.as_ref(),
                 };
                 let suggestion = current.get();
                 (suggestion.prompt(cluster), suggestion.is_done(cluster))

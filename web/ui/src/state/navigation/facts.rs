@@ -8,7 +8,6 @@ use crate::widgets::preference::REPLAYS;
 use client::experiments;
 use model::recording::event::EventCode;
 use view_model::navigation::page::{Cluster, Facts, Lesson, Moment, Page, Subject};
-use view_model::navigation::result::Installed;
 use view_model::replay::{Scene, election, write};
 
 #[derive(Clone, Copy)]
@@ -23,8 +22,7 @@ pub struct Surroundings {
 impl Surroundings {
     pub fn new(client: Client, live: Live, player: Player, lesson: Signal<Lesson>) -> Self {
         let shown = player.shown;
-        // These search the events, which change less often than the status.
-        let installed = Memo::new(move |_| Installed::find(&live.events.read()));
+        // This searches the events, which change less often than the status.
         let last_closed_tab = Memo::new(move |_| {
             let events = live.events.read();
             let mut newest_first = events.iter();
@@ -32,11 +30,6 @@ impl Surroundings {
             Some(event.seq)
         });
         let facts = Memo::new(move |_| {
-            let map = live.present.read();
-            let runs = |installed: &Installed| {
-                let node = map.node(installed.0.node);
-                node.is_some_and(|node| node.is_hosted())
-            };
             let is_time_slow = live
                 .virtual_time
                 .with(|time| !time.plays || time.speed < 1.0);
@@ -54,8 +47,6 @@ impl Surroundings {
                 is_slow: is_time_slow || shown.is_paper.get(),
                 runs_opened: player.runs_opened.get(),
                 last_closed_tab: last_closed_tab.get(),
-                working_leader: map.has_working_majority().then_some(map.leader),
-                installed: installed.get().filter(runs),
             }
         });
         Self {

@@ -22,9 +22,9 @@ use view_model::navigation::open::{Layer, Menu};
 use view_model::navigation::page::Lesson;
 use view_model::navigation::panel::Panel;
 use view_model::navigation::replays::Topic;
-use view_model::navigation::result::SideResult;
 use view_model::navigation::{self, Command, Input};
 use view_model::replay::Scene;
+use view_model::replay::failover::Failover;
 
 /// Says what is open, and opens and closes it. Views get it with [`Navigation::get`]. Cheap to copy.
 #[derive(Clone, Copy)]
@@ -35,7 +35,7 @@ pub struct Navigation {
     menu: RwSignal<Option<Menu>>,
     inspected_node: RwSignal<Option<u64>>,
     highlighted: RwSignal<Vec<Control>>,
-    result: RwSignal<Option<SideResult>>,
+    failover: RwSignal<Option<Failover>>,
     pub(crate) replay: RwSignal<ReplayState>,
 }
 
@@ -63,7 +63,7 @@ impl Navigation {
             menu: RwSignal::default(),
             inspected_node: RwSignal::default(),
             highlighted: RwSignal::default(),
-            result: RwSignal::default(),
+            failover: RwSignal::default(),
             replay: RwSignal::default(),
         };
         provide_context(navigation);
@@ -111,8 +111,8 @@ impl Navigation {
         set_if_changed(self.menu, machine.menu());
         set_if_changed(self.inspected_node, machine.inspected_node());
         set_if_changed(self.highlighted, machine.highlighted().to_vec());
-        set_if_changed(self.result, machine.result().cloned());
         let replays = machine.replays();
+        set_if_changed(self.failover, replays.failover().cloned());
         let (scenes, index) = replays
             .opened()
             .map(|(replay, index)| (replay.scenes.clone(), *index))
@@ -254,13 +254,9 @@ impl Navigation {
         self.highlighted.get()
     }
 
-    /// The result at the top of the side column.
-    pub fn result(self) -> Option<SideResult> {
-        self.result.get()
-    }
-
-    pub fn close_result(self) {
-        self.send(Input::CloseResult);
+    /// The last election, if it replaced a leader that this tab had seen.
+    pub fn failover(self) -> Option<Failover> {
+        self.failover.get()
     }
 
     pub(crate) fn player(self) -> Player {

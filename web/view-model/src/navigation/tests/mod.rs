@@ -9,11 +9,8 @@ use super::open::{Layer, Menu};
 use super::page::{Cluster, Facts, Lesson, Moment, Page, Subject};
 use super::panel::Panel;
 use super::replays::{ReplayInput, Topic};
-use super::result::{Installed, SideResult};
 use super::{Command, Control, Input, Navigation, Timer};
 use crate::replay::{Claim, Scene};
-use model::Event;
-use model::recording::event::Occurrence;
 
 /// How many scenes each replay has.
 const SCENES: usize = 3;
@@ -83,7 +80,6 @@ struct Tab {
     timers: Vec<(u64, Timer)>,
     scene: Option<Arc<Scene>>,
     focus_returned_from: Vec<Layer>,
-    snapshots: u64,
 }
 
 impl Tab {
@@ -98,7 +94,6 @@ impl Tab {
                 can_commit: true,
                 log_end: Some(1),
             };
-            page.facts.working_leader = Some(1);
         });
         tab
     }
@@ -175,8 +170,6 @@ impl Tab {
         let facts = &mut self.page.facts;
         facts.cluster.leader = facts.cluster.leader % 3 + 1;
         facts.cluster.term += 1;
-        facts.working_leader = Some(facts.cluster.leader);
-        facts.installed = None;
         self.send(Input::Elected { is_failover: true });
     }
 
@@ -192,17 +185,6 @@ impl Tab {
         index
     }
 
-    fn install_snapshot(&mut self) -> Installed {
-        self.snapshots += 1;
-        let event = Event {
-            seq: self.snapshots,
-            ..Event::of(4, 1, 0.0, &Occurrence::SnapshotInstalled { index: 9 })
-        };
-        let installed = Installed(Arc::new(event));
-        self.change(|page| page.facts.installed = Some(installed.clone()));
-        installed
-    }
-
     /// The index of the scene that is shown.
     fn scene(&self) -> Option<usize> {
         self.scene.as_ref().map(|scene| scene.at_ms as usize)
@@ -212,12 +194,8 @@ impl Tab {
         self.navigation.replays().offered()
     }
 
-    /// Names the result in the side column.
-    fn result(&self) -> Option<String> {
-        Some(match self.navigation.result()? {
-            SideResult::Failover(failover) => format!("term {}", failover.term),
-            SideResult::Snapshot(installed) => format!("snapshot {}", installed.0.seq),
-        })
+    fn failover_term(&self) -> Option<u64> {
+        Some(self.navigation.replays().failover()?.term)
     }
 
     /// The open layers, the topmost first.

@@ -25,7 +25,7 @@ fn change_page(page: &mut FakePage, rng: &mut Rng) {
     let facts = &mut page.facts;
     // Obstacles are rare, so that replays also open by themselves.
     let is_on = rng.u8(..4) == 0;
-    match rng.u8(..13) {
+    match rng.u8(..12) {
         0 => page.is_drawing = is_on,
         1 => page.has_portable_experiment = is_on,
         2 => page.lacks_recording = is_on,
@@ -40,8 +40,7 @@ fn change_page(page: &mut FakePage, rng: &mut Rng) {
         8 => facts.lesson.is_running = facts.lesson.is_open && rng.bool(),
         9 => facts.lesson.runs_by_itself = rng.bool(),
         10 => facts.cluster.running = rng.usize(2..=3),
-        11 => facts.last_closed_tab = Some(rng.u64(..)),
-        _ => facts.working_leader = (!is_on).then_some(facts.cluster.leader),
+        _ => facts.last_closed_tab = Some(rng.u64(..)),
     }
 }
 
@@ -87,14 +86,10 @@ fn wait(tab: &mut Tab, ms: u64) -> bool {
 #[test]
 fn the_rules_hold_after_any_inputs() {
     let mut automatic_replays = 0;
-    let mut dropped_results = 0;
     for seed in 0..500 {
         println!("seed {seed}");
         let rng = &mut Rng::with_seed(seed);
         let mut tab = Tab::loaded();
-        let mut last_installed = None;
-        let mut last_result = None;
-        let mut gone = Vec::new();
         for _ in 0..200 {
             match rng.u8(..20) {
                 0 => tab.send(Input::Toggle(random_layer(rng))),
@@ -105,13 +100,7 @@ fn the_rules_hold_after_any_inputs() {
                 8 => tab.write(),
                 9 => tab.look_back(rng.u8(..3) == 0),
                 10 => tab.replay(random_replay_input(rng)),
-                11 => match rng.u8(..5) {
-                    0 => last_installed = Some(tab.install_snapshot()),
-                    1 => tab.change(|page| page.facts.installed = None),
-                    2 => tab.change(|page| page.facts.installed.clone_from(&last_installed)),
-                    3 => tab.send(Input::Jumped),
-                    _ => tab.send(Input::CloseResult),
-                },
+                11 => tab.send(Input::Jumped),
                 12..=15 => tab.change(|page| change_page(page, rng)),
                 _ => automatic_replays += usize::from(wait(&mut tab, rng.u64(..1_500))),
             }
@@ -121,25 +110,12 @@ fn the_rules_hold_after_any_inputs() {
                 !(is_past && menu.is_some_and(Menu::acts_on_map)),
                 "{menu:?} is open in the past"
             );
-            if is_past {
-                assert_eq!(tab.result(), None);
-            } else if tab.result() != last_result {
-                gone.extend(std::mem::replace(&mut last_result, tab.result()));
-                assert!(
-                    last_result.iter().all(|result| !gone.contains(result)),
-                    "{last_result:?} has returned"
-                );
-            }
         }
-        dropped_results += gone.len();
         // Nothing waits for ever, unless it waits for an experiment in another tab.
         tab.change(|page| page.has_portable_experiment = false);
         tab.wait(60_000);
         assert!(!tab.navigation.replays().is_due());
         assert!(tab.timers.is_empty());
     }
-    assert!(
-        automatic_replays > 100 && dropped_results > 500,
-        "{automatic_replays}, {dropped_results}"
-    );
+    assert!(automatic_replays > 100, "{automatic_replays}");
 }

@@ -94,60 +94,16 @@ fn a_saved_run_closes_the_panel_and_a_finished_step_closes_the_settings() {
 }
 
 #[test]
-fn outside_of_lessons_a_failover_is_a_result_and_its_replay_is_only_offered() {
+fn a_failover_is_summed_up_until_the_next_election() {
     let mut tab = Tab::loaded();
-    tab.fail_over();
-    tab.wait(499);
-    assert_eq!((tab.result(), tab.offered()), (None, None));
-    tab.wait(1);
-    assert_eq!(tab.result().as_deref(), Some("term 2"));
-    assert_eq!((tab.offered(), tab.scene()), (Some(Topic::Election), None));
-
-    tab.replay(ReplayInput::OpenElection(0.0));
-    assert_eq!((tab.result(), tab.scene()), (None, Some(0)));
-    tab.replay(ReplayInput::End);
-    assert_eq!(tab.result().as_deref(), Some("term 2"));
-}
-
-/// The visitor crashes the leader, adds a node that installs a snapshot, and removes that node again.
-#[test]
-fn a_failover_does_not_return_after_a_snapshot() {
-    let mut tab = Tab::loaded();
-    tab.fail_over();
-    tab.wait(500);
-    let installed = tab.install_snapshot();
-    assert_eq!(tab.result().as_deref(), Some("snapshot 1"));
-    tab.change(|page| page.facts.installed = None);
-    assert_eq!(tab.result(), None);
-    // Neither does the snapshot when its node is restarted.
-    tab.change(|page| page.facts.installed = Some(installed));
-    assert_eq!(tab.result(), None);
-}
-
-#[test]
-fn a_failover_is_shown_from_when_the_map_has_its_winner_until_that_loses_its_majority() {
-    let mut tab = Tab::loaded();
-    tab.fail_over();
-    tab.change(|page| page.facts.working_leader = None);
-    tab.wait(500);
-    for (leader, is_shown) in [
-        (None, false),
-        (Some(2), true),
-        (None, false),
-        (Some(2), false),
-    ] {
-        tab.change(|page| page.facts.working_leader = leader);
-        assert_eq!(tab.result().is_some(), is_shown);
+    for term in [2, 3] {
+        tab.fail_over();
+        tab.wait(499);
+        assert_eq!(tab.failover_term(), None);
+        tab.wait(1);
+        assert_eq!(tab.failover_term(), Some(term));
+        assert_eq!((tab.offered(), tab.scene()), (Some(Topic::Election), None));
     }
-}
-
-#[test]
-fn a_snapshot_that_follows_a_failover_at_once_is_the_newer_result() {
-    let mut tab = Tab::loaded();
-    tab.fail_over();
-    tab.install_snapshot();
-    tab.wait(500);
-    assert_eq!(tab.result().as_deref(), Some("snapshot 1"));
 }
 
 #[test]
@@ -164,7 +120,7 @@ fn a_lesson_opens_each_election_and_only_its_first_write() {
         tab.wait(500);
         assert_eq!(tab.scene().is_some(), opens);
         assert!(!tab.navigation.replays().is_due());
-        assert_eq!(tab.result(), None);
+        assert_eq!(tab.failover_term(), None);
     }
 }
 
@@ -282,7 +238,7 @@ fn no_earlier_replay_passes_for_one_that_is_missing() {
         tab.change(cause);
         tab.fail_over();
         tab.wait(500);
-        assert_eq!((tab.offered(), tab.result()), (None, None));
+        assert_eq!((tab.offered(), tab.failover_term()), (None, None));
     }
 }
 
@@ -293,7 +249,10 @@ fn the_first_election_does_not_replace_a_write() {
     tab.wait(100);
     tab.send(Input::Elected { is_failover: false });
     tab.wait(500);
-    assert_eq!((tab.offered(), tab.result()), (Some(Topic::Write), None));
+    assert_eq!(
+        (tab.offered(), tab.failover_term()),
+        (Some(Topic::Write), None)
+    );
 }
 
 #[test]
