@@ -25,8 +25,7 @@ const TICK_MS: u32 = 25;
 /// Who waits for a call, and when it was made on the cluster's clock.
 type Caller = (oneshot::Sender<Result<Answer, Error>>, f64);
 
-/// The write whose outcome the page follows.
-#[derive(Clone, Copy)]
+/// A write whose outcome the page follows.
 struct Followed {
     ticket: u64,
     call: u64,
@@ -45,7 +44,7 @@ pub struct Requests {
     ticker: RefCell<Option<Interval>>,
     will_flush: Cell<bool>,
     asked_node: Cell<u64>,
-    followed: Cell<Option<Followed>>,
+    followed: RefCell<Vec<Followed>>,
 }
 
 impl Requests {
@@ -65,7 +64,7 @@ impl Requests {
             ticker: RefCell::default(),
             will_flush: Cell::new(false),
             asked_node: Cell::new(0),
-            followed: Cell::new(None),
+            followed: RefCell::default(),
         });
         let inbox = Channel::receiver(&names::client_channel(cluster, id), |message| {
             if let Some(Ok(envelope)) = bytes_of(&message).map(|bytes| Envelope::decode(&bytes)) {
@@ -86,14 +85,12 @@ impl Requests {
         let (id, now_ms) = (self.last_call.get(), cluster_ms());
         let (sender, receiver) = oneshot::channel();
         self.callers.borrow_mut().insert(id, (sender, now_ms));
-        if let Some(ticket) = options.ticket
-            && self.followed.get().is_none_or(|last| last.ticket < ticket)
-        {
-            self.followed.set(Some(Followed {
+        if let Some(ticket) = options.ticket {
+            self.followed.borrow_mut().push(Followed {
                 ticket,
                 call: id,
                 write: None,
-            }));
+            });
         }
         self.handle(Input::Call(Call {
             id,
@@ -113,15 +110,13 @@ impl Requests {
         let mut client = self.client.borrow_mut();
         client.handle(call_clock_ms(), input);
         // Only a flush sends a call for the first time.
-        if is_flush
-            && let Some(followed) = self
-                .followed
-                .get()
-                .filter(|followed| followed.write.is_none())
-            && let Some((session, seq)) = client.session_and_seq(followed.call)
-        {
-            let write = Some(WriteId { session, seq });
-            self.followed.set(Some(Followed { write, ..followed }));
+        if is_flush {
+            for followed in self.followed.borrow_mut().iter_mut() {
+                if followed.write.is_none() {
+                    let sent = client.session_and_seq(followed.call);
+                    followed.write = sent.map(|(session, seq)| WriteId { session, seq });
+                }
+            }
         }
         while let Some(output) = client.poll() {
             match output {
@@ -155,12 +150,16 @@ impl Requests {
 
     /// The write that was sent with this ticket, and the [`Client::answered_below`] of its session.
     pub fn followed_write(&self, ticket: u64) -> Option<(WriteId, u64)> {
-        let followed = self
-            .followed
-            .get()
-            .filter(|followed| followed.ticket == ticket)?;
-        let write = followed.write?;
+        let followed = self.followed.borrow();
+        let write = followed.iter().find(|it| it.ticket == ticket)?.write?;
         Some((write, self.client.borrow().answered_below(write.session)))
+    }
+
+    pub fn forget_ticket(&self, ticket: u64) {
+        let mut followed = self.followed.borrow_mut();
+        if let Some(place) = followed.iter().position(|it| it.ticket == ticket) {
+            followed.swap_remove(place);
+        }
     }
 
     /// The node to which the last write or read of a key was sent, or 0.

@@ -31,6 +31,7 @@ pub mod replay;
 pub mod reset;
 pub mod run;
 pub mod schedule;
+pub mod sent_writes;
 pub mod settings;
 pub mod shortcuts;
 pub mod speed;

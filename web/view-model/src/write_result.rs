@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::text::node_names::{nodes, with_verb};
-use model::outcome::{Discarded, LogCopy, Missing, Whereabouts, WriteOutcome};
+use model::outcome::{Discarded, FOLLOWED_MAX, LogCopy, Missing, Whereabouts, WriteOutcome};
 use model::{ApiError, Code};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -108,12 +108,14 @@ impl UnansweredWrite {
     }
 }
 
-/// `outcome` is `None` if the write hasn't been followed, for example because it was never sent.
+/// `outcome` is `None` if the write hasn't been followed, for example because it was never sent. Without `is_detailed`, the text
+/// leaves the explanation to the write's [`WriteRow`].
 pub fn heading(
     kind: RequestKind,
     call: Call,
     outcome: Option<&WriteOutcome>,
     has_archive: bool,
+    is_detailed: bool,
 ) -> Option<Heading> {
     let plain = |tone, verdict| {
         Some(Heading {
@@ -161,7 +163,11 @@ pub fn heading(
         .and_then(|error| error.message.split_inclusive(". ").next())
         .map(str::trim_end);
     let mut sentences = Vec::from_iter(cause.map(str::to_owned));
-    sentences.push(describe(outcome, kind));
+    sentences.push(if is_detailed {
+        describe(outcome, kind)
+    } else {
+        brief(outcome, kind).to_owned()
+    });
     if has_archive && matches!(outcome, WriteOutcome::Committed { .. }) {
         sentences.push("The archive may not have it yet.".to_owned());
     }
@@ -193,6 +199,7 @@ fn brief(outcome: &WriteOutcome, kind: RequestKind) -> &'static str {
             (RequestKind::Swap | RequestKind::Edit, None) => {
                 "Whether the comparison matched is unknown."
             }
+            (RequestKind::Swap, Some(true)) => "The comparison matched.",
             _ => "It has taken effect.",
         },
         WriteOutcome::Discarded(_) => "It will never take effect.",
@@ -204,18 +211,18 @@ fn brief(outcome: &WriteOutcome, kind: RequestKind) -> &'static str {
 fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
     match outcome {
         WriteOutcome::Committed { index, effect } => {
-            let remark = match (kind, effect) {
-                (RequestKind::Delete, Some(false)) => " The key did not exist.",
-                (RequestKind::Swap, Some(false)) => " The comparison failed.",
-                (RequestKind::Edit, Some(false)) => " The key had changed since you copied it.",
-                (RequestKind::Swap | RequestKind::Edit, None) => {
-                    " Read the key to see whether the comparison matched."
+            let stored = format!(
+                "The client had stopped waiting, but a majority stored it as entry {index}."
+            );
+            match (kind, effect) {
+                (RequestKind::Swap | RequestKind::Edit, None) => format!(
+                    "{stored} Whether the comparison matched is unknown, because the nodes no longer have its answer."
+                ),
+                (RequestKind::Swap, Some(true)) | (_, Some(false)) => {
+                    format!("{stored} {}", brief(outcome, kind))
                 }
-                _ => "",
-            };
-            format!(
-                "The client had stopped waiting, but a majority stored it as entry {index}.{remark}"
-            )
+                _ => stored,
+            }
         }
         WriteOutcome::Discarded(reason) => {
             let reason = match *reason {
@@ -265,6 +272,10 @@ fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
                 Missing::Logs => {
                     "This page can't read etcd's log, so the write may still take effect."
                 }
+                Missing::TooMany => &format!(
+                    "The page no longer follows it, because it follows only the newest {FOLLOWED_MAX} open writes."
+                ),
+                Missing::Session => "The simulation went back to before its session was opened.",
             };
             format!("{reason} Read the key to see its current value.")
         }
@@ -307,7 +318,13 @@ mod tests {
 
     fn after(code: Code, message: &str, outcome: &WriteOutcome) -> (&'static str, String) {
         let error = ApiError::new(code, message);
-        let heading = heading(RequestKind::Put, Call::Failed(&error), Some(outcome), false);
+        let heading = heading(
+            RequestKind::Put,
+            Call::Failed(&error),
+            Some(outcome),
+            false,
+            true,
+        );
         let heading = heading.expect("a failed write has a heading");
         (heading.verdict, heading.details.unwrap_or_default())
     }
@@ -338,6 +355,28 @@ mod tests {
             after(Code::Redirected, returned, &discarded),
             ("was discarded", format!("Node 2 did not lead. {never}"))
         );
+    }
+
+    #[test]
+    fn a_swap_whose_answer_is_gone_is_not_said_to_have_matched() {
+        let row = |effect| {
+            let write = UnansweredWrite {
+                number: 1,
+                sent_ms: 0.0,
+                at_ms: 0.0,
+                label: "swap city".to_owned(),
+                kind: RequestKind::Swap,
+                has_timed_out: true,
+                outcome: Some(WriteOutcome::Committed { index: 7, effect }),
+            };
+            let row = write.row();
+            assert_eq!(row.verdict, "Committed");
+            (row.tone, row.brief)
+        };
+        let unknown = "Whether the comparison matched is unknown.";
+        assert_eq!(row(None), (Tone::Neutral, unknown.to_owned()));
+        let matched = "The comparison matched.";
+        assert_eq!(row(Some(true)), (Tone::Good, matched.to_owned()));
     }
 
     #[test]

@@ -120,7 +120,7 @@ impl Control {
             outcomes: Outcomes {
                 peers,
                 nodes,
-                ticket: Default::default(),
+                followed: Default::default(),
                 is_giving_up: Default::default(),
             },
             disks: Disks {

@@ -1,6 +1,7 @@
-//! Follows the visitor's last write until its outcome is known. [`model::outcome`] explains how.
+//! Follows the visitor's writes until their outcomes are known. [`model::outcome`] explains how.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
 
 use futures_util::future::join_all;
 use gloo_timers::future::TimeoutFuture;
@@ -11,7 +12,7 @@ use super::nodes::Nodes;
 use super::peers::Peers;
 use model::outcome::follower::Follower;
 use model::outcome::search::{Finding, Search};
-use model::outcome::{WriteId, WriteOutcome};
+use model::outcome::{Missing, WriteId, WriteOutcome};
 use model::protocol::messages::{CommandResult, NodeCommand};
 use model::{State, Status};
 
@@ -24,29 +25,76 @@ const GIVE_UP_TIMEOUT_MS: f64 = 10_000.0;
 pub struct Outcomes {
     pub(super) peers: &'static Peers,
     pub(super) nodes: &'static Nodes,
-    /// The ticket of the write that is followed. A tab follows one write at a time.
-    pub(super) ticket: Cell<u64>,
+    pub(super) followed: RefCell<Vec<Rc<Followed>>>,
     pub(super) is_giving_up: Cell<bool>,
 }
 
+pub(super) struct Followed {
+    ticket: u64,
+    key: String,
+    /// The status before the write was sent.
+    before: Status,
+    on_outcome: Box<dyn Fn(Option<WriteOutcome>)>,
+    /// Raising this number ends the task that asks about the write.
+    task: Cell<u64>,
+    /// See [`Follower::proven_at`].
+    proven_at: Cell<Option<u64>>,
+}
+
 impl Outcomes {
-    /// Follows the write to `key` that is next sent with the returned ticket in [`CallOptions::ticket`](model::CallOptions::ticket).
-    /// `on_outcome` gets each result until the outcome is no longer open, or until [`Outcomes::stop`] or the next call of this
-    /// method.
-    pub fn follow(&'static self, key: String, on_outcome: impl Fn(WriteOutcome) + 'static) -> u64 {
-        self.ticket.update(|ticket| ticket + 1);
-        let ticket = self.ticket.get();
-        let before = self.status();
-        spawn_local(async move {
-            self.ask_until_known(ticket, &key, &before, &on_outcome)
-                .await;
+    /// Follows the write to `key` that is next sent with this ticket in [`CallOptions::ticket`](model::CallOptions::ticket).
+    /// `on_outcome` gets each result until the outcome is no longer open. It gets `None` if a simulation has gone back in time,
+    /// and the search begins again. The caller must [`stop`](Self::stop) each ticket in the end.
+    pub fn follow(
+        &'static self,
+        ticket: u64,
+        key: &str,
+        on_outcome: Box<dyn Fn(Option<WriteOutcome>)>,
+    ) {
+        let followed = Rc::new(Followed {
+            ticket,
+            key: key.to_owned(),
+            before: self.status(),
+            on_outcome,
+            task: Cell::new(0),
+            proven_at: Cell::new(None),
         });
-        ticket
+        self.followed.borrow_mut().push(followed.clone());
+        self.begin_asking(followed);
     }
 
     pub fn stop(&self, ticket: u64) {
-        if self.ticket.get() == ticket {
-            self.ticket.set(ticket + 1);
+        if let Some(place) = self.place(ticket) {
+            let followed = self.followed.borrow_mut().remove(place);
+            followed.task.update(|task| task + 1);
+        }
+        if let Some(connection) = self.peers.connection() {
+            connection.requests.forget_ticket(ticket);
+        }
+    }
+
+    /// Whether the write is followed, and the client hasn't sent it to any node.
+    pub fn is_unsent(&self, ticket: u64) -> bool {
+        self.place(ticket).is_some() && self.write(ticket).is_none()
+    }
+
+    /// Call this when a simulation has gone back in time. It takes back each outcome that the present log doesn't prove.
+    pub(crate) fn on_rewind(&'static self) {
+        let applied = self.status().newest().map_or(0, |node| node.applied);
+        let all = self.followed.borrow().clone();
+        for followed in all {
+            let is_proven = followed.proven_at.get().is_some_and(|at| at <= applied);
+            if is_proven || self.place(followed.ticket).is_none() {
+                continue;
+            }
+            // A session's id is the index of the entry that opens it.
+            if matches!(self.write(followed.ticket), Some((write, 0)) if write.session > applied) {
+                self.stop(followed.ticket);
+                (followed.on_outcome)(Some(WriteOutcome::Unknown(Missing::Session)));
+            } else {
+                self.begin_asking(followed.clone());
+                (followed.on_outcome)(None);
+            }
         }
     }
 
@@ -57,14 +105,26 @@ impl Outcomes {
         })
     }
 
-    async fn ask_until_known(
-        &'static self,
-        ticket: u64,
-        key: &str,
-        before: &Status,
-        on_outcome: &dyn Fn(WriteOutcome),
-    ) -> Option<()> {
-        let is_wanted = || (self.ticket.get() == ticket).then_some(());
+    fn place(&self, ticket: u64) -> Option<usize> {
+        let followed = self.followed.borrow();
+        followed.iter().position(|it| it.ticket == ticket)
+    }
+
+    fn write(&self, ticket: u64) -> Option<(WriteId, u64)> {
+        self.peers.connection()?.requests.followed_write(ticket)
+    }
+
+    fn begin_asking(&'static self, followed: Rc<Followed>) {
+        let task = followed.task.get() + 1;
+        followed.task.set(task);
+        followed.proven_at.set(None);
+        spawn_local(async move {
+            self.ask_until_known(&followed, task).await;
+        });
+    }
+
+    async fn ask_until_known(&'static self, followed: &Followed, task: u64) -> Option<()> {
+        let is_wanted = || (followed.task.get() == task).then_some(());
         let mut follower = None;
         // The last round in which every node that was asked has answered: the state of the logs then, and its result.
         let mut last_round = None;
@@ -77,16 +137,13 @@ impl Outcomes {
         loop {
             TimeoutFuture::new(std::mem::replace(&mut pause_ms, ROUND_MS)).await;
             is_wanted()?;
-            let Some(connection) = self.peers.connection() else {
-                continue;
-            };
-            let Some((write, answered_below)) = connection.requests.followed_write(ticket) else {
+            let Some((write, answered_below)) = self.write(followed.ticket) else {
                 continue;
             };
             let status = self.status();
             // A write that was made while the page was starting has no earlier status that lists the members.
-            let before = if before.newest().is_some() {
-                before
+            let before = if followed.before.newest().is_some() {
+                &followed.before
             } else {
                 &without_progress(&status)
             };
@@ -102,7 +159,8 @@ impl Outcomes {
                     let findings = self.ask(&asked, follower.search()).await;
                     is_wanted()?;
                     let outcome = follower.on_findings(&status, &findings);
-                    on_outcome(outcome.clone());
+                    followed.proven_at.set(follower.proven_at(&outcome));
+                    (followed.on_outcome)(Some(outcome.clone()));
                     last_round = (findings.len() == asked.len()).then(|| (logs, outcome.clone()));
                     outcome
                 }
@@ -115,7 +173,7 @@ impl Outcomes {
                 && !self.is_giving_up.get()
                 && follower.should_give_up(&outcome, answered_below)
             {
-                self.give_up(write, key);
+                self.give_up(write, &followed.key);
             }
         }
     }

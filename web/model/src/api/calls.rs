@@ -24,7 +24,7 @@ pub struct CallOptions {
     /// The node to ask instead of the leader.
     pub node: Option<u64>,
     pub consistency: Consistency,
-    /// Marks a write whose [outcome](crate::outcome) the page follows. Later writes have larger tickets.
+    /// Marks a write whose [outcome](crate::outcome) the page follows. Each write has its own ticket.
     pub ticket: Option<u64>,
 }
 

@@ -126,6 +126,16 @@ impl Follower {
         })
     }
 
+    /// The index up to which the committed log proves the outcome of the last round, if the write was committed or discarded.
+    pub fn proven_at(&self, outcome: &WriteOutcome) -> Option<u64> {
+        match *outcome {
+            WriteOutcome::Committed { index, .. }
+            | WriteOutcome::Discarded(Discarded::Ignored { index }) => Some(index),
+            WriteOutcome::Discarded(_) => Some(self.checked.index),
+            WriteOutcome::Open(_) | WriteOutcome::Unknown(_) => None,
+        }
+    }
+
     /// Whether to send [`WriteId::give_up`] now. Call this only while there is a leader. It counts as an attempt if it returns
     /// `true`.
     ///

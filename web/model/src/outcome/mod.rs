@@ -17,6 +17,9 @@ use serde::{Deserialize, Serialize};
 use tabraft::kv::{NO_SESSION, Op};
 use tabraft::wire::Ask;
 
+/// How many writes with an open outcome a tab follows at once. It asks every node about each of them.
+pub const FOLLOWED_MAX: usize = 16;
+
 /// The sequence number of a request that only gives up earlier writes. Real writes start at 1, so the state machine never
 /// carries out its operation.
 const GIVE_UP_SEQ: u64 = 0;
@@ -136,4 +139,8 @@ pub enum Missing {
     Nodes,
     /// The page can't read this cluster's logs, as with etcd.
     Logs,
+    /// The tab has stopped following the write, because [`FOLLOWED_MAX`] newer ones were open.
+    TooMany,
+    /// A simulation went back to before the write's session was opened. Another session may get the same id.
+    Session,
 }

@@ -52,7 +52,7 @@ impl AppState {
             acted: Trigger::new(),
         });
         provide_context(Situation(Memo::new(move |_| live.situation())));
-        UnansweredWrites::provide();
+        UnansweredWrites::provide(client);
 
         let room = cluster.room().map(|_| room::follow(client));
         focus::keep(live.status);

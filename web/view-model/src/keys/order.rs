@@ -79,7 +79,7 @@ impl WriteOrder {
     /// A write whose outcome is known keeps that outcome, even if its call times out afterwards.
     pub fn on_progress(&mut self, number: u64, progress: Progress) {
         if let Some(write) = self.0.iter_mut().find(|write| write.number == number)
-            && matches!(write.progress, Progress::Waiting | Progress::Unanswered)
+            && !matches!(write.progress, Progress::Answered { .. } | Progress::Failed)
         {
             write.progress = progress;
         }
@@ -256,6 +256,18 @@ mod tests {
             order.on_request("n", Some(oldest_call_ms));
             assert_eq!(order.0[0].progress == Progress::Unanswered, is_alive);
         }
+    }
+
+    #[test]
+    fn an_earlier_write_with_a_known_outcome_is_not_in_doubt() {
+        let mut order = WriteOrder::default();
+        for number in [1, 2] {
+            send(&mut order, number, "n", true);
+            order.on_progress(number, Progress::Unanswered);
+        }
+        assert!(order.earlier_doubt(2).is_some());
+        order.on_progress(1, Progress::Failed);
+        assert_eq!(order.earlier_doubt(2), None);
     }
 
     #[test]

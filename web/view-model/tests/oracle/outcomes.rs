@@ -1,11 +1,11 @@
-//! Follows unanswered writes through a scenario's faults as a tab does, and compares each outcome with the committed log.
+//! Follows unanswered writes through a scenario's faults as a tab does, several at once, and compares each outcome with the committed log.
 
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
 use model::outcome::follower::Follower;
 use model::outcome::search::has_effect;
-use model::outcome::{Discarded, LogCopy, Whereabouts, WriteId, WriteOutcome};
+use model::outcome::{Discarded, FOLLOWED_MAX, LogCopy, Whereabouts, WriteId, WriteOutcome};
 use model::worker::report::status_of;
 use model::{NodeStatus, State, Status};
 use tabraft::client::{Call, Client, Input, Operation, Output, Target, Writes};
@@ -22,14 +22,15 @@ use crate::kinds::check_kinds;
 const ROUND_MS: u64 = 40;
 /// How long the run goes on after the last fault.
 const AFTER_MS: u64 = 6_000;
-/// A visitor sends the next write after this time, even if the last one is still open.
-const PATIENCE_MS: u64 = 4_000;
+/// A visitor sends the next write after one of these times, even if the last one is still open, or its call still waits.
+const PATIENCE_MS: [u64; 4] = [100, 600, 4_000, 4_000];
 /// The simulator's own clients have small ids.
 const VISITOR: u64 = 1 << 40;
 
 struct Followed {
     call: u64,
-    sent_ms: u64,
+    /// When the visitor sends the next write at the latest.
+    next_ms: u64,
     before: Status,
     follower: Option<(WriteId, Follower)>,
     has_ended: bool,
@@ -59,7 +60,8 @@ struct Visitor {
     is_busy: bool,
     last_call: u64,
     give_up_call: Option<u64>,
-    followed: Option<Followed>,
+    /// The writes whose calls wait or whose outcomes are open, oldest first.
+    followed: Vec<Followed>,
     slow_attempts: Vec<(u64, Envelope)>,
     promises: Vec<Promise>,
 }
@@ -78,7 +80,7 @@ pub fn check(seed: u64, is_paper: bool) -> Result<(), String> {
         is_busy: rng.u8(..3) == 0,
         last_call: 0,
         give_up_call: None,
-        followed: None,
+        followed: Vec::new(),
         slow_attempts: Vec::new(),
         promises: Vec::new(),
     };
@@ -134,17 +136,20 @@ impl Visitor {
         let target = Target::choose(&nodes.collect::<Vec<_>>());
         let mut inputs = Vec::from_iter(world.mailbox.drain(..).map(Input::Receive));
         inputs.extend([Input::Target(target), Input::Tick]);
-        let is_over = |followed: &Followed| {
-            followed.has_ended && (followed.is_known || now_ms > followed.sent_ms + PATIENCE_MS)
-        };
-        if may_write && self.followed.as_ref().is_none_or(is_over) {
+        self.followed
+            .retain(|followed| !(followed.has_ended && followed.is_known));
+        let is_due = self
+            .followed
+            .last()
+            .is_none_or(|last| now_ms > last.next_ms);
+        if may_write && is_due && self.followed.len() < FOLLOWED_MAX {
             let members = status.ids(|node| node.member);
             let node = rng.choice(members).filter(|_| rng.u8(..3) == 0);
             let timeout_ms = [40, 300, 1_200, 2_500][rng.usize(..4)];
             inputs.push(self.call(Operation::Write(op(rng)), node, now_ms + timeout_ms));
-            self.followed = Some(Followed {
+            self.followed.push(Followed {
                 call: self.last_call,
-                sent_ms: now_ms,
+                next_ms: now_ms + PATIENCE_MS[rng.usize(..PATIENCE_MS.len())],
                 before: status.clone(),
                 follower: None,
                 has_ended: false,
@@ -157,15 +162,17 @@ impl Visitor {
             inputs.push(self.call(Operation::Write(op(rng)), None, now_ms + 500));
         }
         inputs.push(Input::Flush);
-        if let Some(followed) = self.followed.as_mut().filter(|_| may_write) {
+        if let Some(followed) = self.followed.last_mut().filter(|_| may_write) {
             followed.cut_off_leader(world, target, rng);
         }
         for input in inputs {
             self.handle(world, input);
         }
-        // A tab can't always ask in time.
-        if rng.u8(..3) > 0 {
-            self.ask(world, &status, target, rng)?;
+        for place in 0..self.followed.len() {
+            // A tab can't always ask in time.
+            if rng.u8(..3) > 0 {
+                self.ask(place, world, &status, target, rng)?;
+            }
         }
         Ok(())
     }
@@ -182,19 +189,20 @@ impl Visitor {
 
     fn handle(&mut self, world: &mut World, input: Input) {
         self.client.handle(world.agenda.now() as f64, input);
-        if let Some(followed) = &mut self.followed
-            && followed.follower.is_none()
-            && let Some((session, seq)) = self.client.session_and_seq(followed.call)
-        {
-            let write = WriteId { session, seq };
-            followed.follower = Some((write, Follower::new(write, &followed.before)));
+        for followed in &mut self.followed {
+            if followed.follower.is_none()
+                && let Some((session, seq)) = self.client.session_and_seq(followed.call)
+            {
+                let write = WriteId { session, seq };
+                followed.follower = Some((write, Follower::new(write, &followed.before)));
+            }
         }
         while let Some(output) = self.client.poll() {
             match output {
                 Output::Send { to, envelope } => self.send(world, to, envelope),
                 Output::Done { call, .. } => {
                     self.give_up_call.take_if(|give_up| *give_up == call);
-                    if let Some(followed) = self.followed.as_mut().filter(|own| own.call == call) {
+                    if let Some(followed) = self.followed.iter_mut().find(|own| own.call == call) {
                         followed.has_ended = true;
                         followed.is_known |= followed.follower.is_none();
                     }
@@ -209,7 +217,7 @@ impl Visitor {
             return world.input(to, node::Input::Receive(envelope));
         }
         let is_slow = |followed: &Followed| followed.is_slow && !followed.has_ended;
-        if self.followed.as_ref().is_some_and(is_slow) {
+        if self.followed.last().is_some_and(is_slow) {
             return self.slow_attempts.push((to, envelope));
         }
         world.send(envelope, Address::Node(to));
@@ -220,15 +228,15 @@ impl Visitor {
 
     fn ask(
         &mut self,
+        place: usize,
         world: &mut World,
         status: &Status,
         target: Target,
         rng: &mut Rng,
     ) -> Result<(), String> {
-        let Some(followed) = self.followed.as_mut().filter(|followed| !followed.is_known) else {
-            return Ok(());
-        };
-        let Some((write, follower)) = &mut followed.follower else {
+        let has_later = place + 1 < self.followed.len();
+        let followed = &mut self.followed[place];
+        let (Some((write, follower)), false) = (&mut followed.follower, followed.is_known) else {
             return Ok(());
         };
         let write = *write;
@@ -244,6 +252,7 @@ impl Visitor {
         }));
         let outcome = follower.on_findings(status, &findings);
         followed.is_known = !outcome.is_open();
+        let proven_at = follower.proven_at(&outcome);
         let gives_up = matches!(target, Target::Leader(_))
             && self.give_up_call.is_none()
             && follower.should_give_up(&outcome, self.client.answered_below(write.session));
@@ -251,11 +260,17 @@ impl Visitor {
             world,
             status,
             write,
+            has_later,
             asked: &asked,
             followed,
         };
         let is_true = truth.agrees_with(&outcome, &mut self.promises);
         ensure!(is_true, "false of {write:?}: {outcome:?}");
+        let is_proven = proven_at.is_none_or(|index| truth.is_decided_at(index));
+        ensure!(
+            is_proven,
+            "the log up to {proven_at:?} doesn't prove {outcome:?}"
+        );
         if gives_up {
             let deadline_ms = world.agenda.now() + 10_000;
             let call = self.call(Operation::Other(write.give_up("k")), None, deadline_ms);
@@ -291,7 +306,7 @@ impl Visitor {
         });
         let is_open = |followed: &Followed| !followed.is_known;
         ensure!(
-            !(is_healthy && self.has_session && self.followed.as_ref().is_some_and(is_open)),
+            !(is_healthy && self.has_session && self.followed.iter().any(is_open)),
             "a write is still open, although the cluster has recovered"
         );
         Ok(())
@@ -302,6 +317,8 @@ struct Truth<'a> {
     world: &'a World,
     status: &'a Status,
     write: WriteId,
+    /// Whether the visitor has made another write that is still followed.
+    has_later: bool,
     asked: &'a [u64],
     followed: &'a Followed,
 }
@@ -321,15 +338,18 @@ impl Truth<'_> {
         }
         let terms = self.followed.entries.iter().map(|(_, _, term)| term);
         let leaders = BTreeSet::from_iter(terms).len();
-        let claim = (outcome, leaders, self.write.has_session());
+        let claim = (outcome, leaders, self.write.has_session(), self.has_later);
         check_kinds!("outcome": match claim {
-            (Committed { index, effect }, 2.., _) => is_applied_at(*index, *effect),
-            (Committed { index, effect: None }, _, true) => is_applied_at(*index, None),
-            (Committed { index, effect }, _, true) => is_applied_at(*index, *effect),
-            (Committed { index, effect }, _, false) => is_applied_at(*index, *effect),
-            (WriteOutcome::Discarded(Discarded::Replaced(copy)), 2.., _) => self.is_overruled(*copy, promises),
-            (WriteOutcome::Discarded(Discarded::Replaced(copy)), _, true) => self.is_overruled(*copy, promises),
-            (WriteOutcome::Discarded(Discarded::Replaced(copy)), _, false) => self.is_overruled(*copy, promises),
+            (Committed { index, effect: None }, _, true, true) => is_applied_at(*index, None),
+            (Committed { index, effect }, _, true, true) => is_applied_at(*index, *effect),
+            (WriteOutcome::Discarded(Discarded::GivenUp), .., true) => self.write.has_session(),
+            (Committed { index, effect }, 2.., ..) => is_applied_at(*index, *effect),
+            (Committed { index, effect: None }, _, true, _) => is_applied_at(*index, None),
+            (Committed { index, effect }, _, true, _) => is_applied_at(*index, *effect),
+            (Committed { index, effect }, _, false, _) => is_applied_at(*index, *effect),
+            (WriteOutcome::Discarded(Discarded::Replaced(copy)), 2.., ..) => self.is_overruled(*copy, promises),
+            (WriteOutcome::Discarded(Discarded::Replaced(copy)), _, true, _) => self.is_overruled(*copy, promises),
+            (WriteOutcome::Discarded(Discarded::Replaced(copy)), _, false, _) => self.is_overruled(*copy, promises),
             (WriteOutcome::Discarded(Discarded::Ignored { index }), ..) => self.is_committed_at(*index),
             (WriteOutcome::Discarded(Discarded::GivenUp), ..) => self.write.has_session(),
             (Open(Whereabouts::Held { copies, is_only, is_overruled: true }), ..) => {
@@ -344,6 +364,23 @@ impl Truth<'_> {
             },
             (Unknown(_), ..) => self.are_facts_missing(),
         })
+    }
+
+    /// Whether the write's outcome was decided by the entry at this index, or an earlier one.
+    fn is_decided_at(&self, index: u64) -> bool {
+        let WriteId { session, seq } = self.write;
+        let decides = |data| match Command::decode(data) {
+            Some(Command::Write {
+                session: of,
+                answered_below,
+                ..
+            }) if of == session => answered_below > seq || contains(data, self.write),
+            _ => false,
+        };
+        let log = self.world.replicas.committed().iter();
+        let mut before = log.filter(|entry| entry.index <= index);
+        // A write without a session is discarded by any entry that replaces it.
+        !self.write.has_session() || before.any(|entry| decides(&entry.data))
     }
 
     fn holders(&self, ids: &[u64]) -> Vec<LogCopy> {

@@ -14,14 +14,15 @@ use model::settings::merged;
 use model::{Change, FaultyLink, NodeStatus, Update};
 use storage::registry::record::keep_unstored;
 
-pub fn on_jump(control: &Control, data: &Data, jump: Jump) {
+pub fn on_jump(control: &'static Control, data: &Data, jump: Jump) {
     let peers = control.peers;
     let (Some(connection), page, time) = (peers.connection(), peers.page, peers.time) else {
         return;
     };
     clock::set_cluster_ms(time.unix_ms(jump.ms));
     // Calls go on if this moment comes after them in the same run. At its beginning, a run may be a new one.
-    let is_same_run = jump.ms > 0.0 && jump.keeps_ms >= jump.ms;
+    let goes_back = jump.keeps_ms >= jump.ms;
+    let is_same_run = jump.ms > 0.0 && goes_back;
     if !is_same_run || !connection.requests.were_all_made_by(time.unix_ms(jump.ms)) {
         connection.requests.handle(Input::Cancel);
     }
@@ -101,6 +102,9 @@ pub fn on_jump(control: &Control, data: &Data, jump: Jump) {
         Update::Verdict,
     ] {
         page.updates.publish(update);
+    }
+    if goes_back {
+        control.outcomes.on_rewind();
     }
     peers.retarget_and_publish();
 }

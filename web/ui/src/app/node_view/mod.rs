@@ -15,7 +15,7 @@ use crate::cluster::controls::card_buttons::NodeViewButtons;
 use crate::cluster::map::node::LoneNode;
 use crate::cluster::notices::Notices;
 use crate::data::write::here::WriteHere;
-use crate::data::write::last_request::{LastRequest, RequestResult};
+use crate::data::write::last_request::{EarlierOutcome, LastRequest, RequestResult};
 use crate::state::live::{Client, Live};
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
@@ -108,7 +108,8 @@ pub fn NodeView(
                 </div>
                 <WriteHere client shown controls node last />
                 <div class="own-results">
-                    <RequestResult last />
+                    <RequestResult last is_detailed=true />
+                    <EarlierOutcome last />
                     <ActionMessage action hook="node-told" />
                 </div>
                 <div class="own-buttons">

@@ -52,11 +52,7 @@ pub fn Answer(
     let is_early = Memo::new(move |_| {
         let is_before_answer = |at_ms| match action.entry().filter(|_| shown.capabilities.logs) {
             Some(index) => shown.status(|status| is_unanswered(status, index)),
-            None => {
-                let is_outcome_later =
-                    last.outcome.read().is_some() && last.changed_ms.get_value() > at_ms;
-                is_outcome_later || action.since_ms() > Some(at_ms)
-            }
+            None => last.changed_ms() > Some(at_ms) || action.since_ms() > Some(at_ms),
         };
         !shown.viewing.get() && shown.past_ms().is_some_and(is_before_answer)
     });

@@ -42,9 +42,7 @@ impl Form {
             return;
         }
         let id = self.deletes.write().begin(&key);
-        let mut request = Request::new(RequestKind::Delete, "delete", &key);
-        request.delete = Some(id);
-        let begun = self.begin_request(request);
+        let begun = self.begin_request(Request::new(RequestKind::Delete, "delete", &key));
         let options = self.choice.options();
         let waiting = format!("{} is read first, and then deleted.", quoted_key(&key));
         self.action.run(async move {
@@ -77,12 +75,14 @@ impl Form {
         else {
             return;
         };
-        let mut request = Request::new(RequestKind::Swap, "restore", &key);
-        request.delete = Some(id);
-        let begun = self.begin_request(request);
+        let begun = self.begin_request(Request::new(RequestKind::Swap, "restore", &key));
         self.action.run(async move {
             let start_ms = ticking_ms();
-            let options = begun.follow(self.choice.options());
+            let options = begun.follow_with(self.choice.options(), move |outcome| {
+                if matches!(outcome, WriteOutcome::Committed { .. }) {
+                    self.deletes.write().end_undo(id);
+                }
+            });
             let cluster = self.client.cluster();
             let restore = cluster.data.cas(&key, None, value, options);
             let label = with_verb("restore", &key);
@@ -95,23 +95,6 @@ impl Form {
             self.deletes.write().end_undo(id);
             let if_unchanged = "The key already had a value.";
             Ok(committed(self.client, result, start_ms, if_unchanged))
-        });
-    }
-
-    /// Withdraws the offer to undo a delete if that delete turns out to have deleted nothing, or its undo to be committed.
-    pub fn follow_late_outcomes(self) {
-        Effect::new(move |_| {
-            let outcome = self.last.outcome.get()?;
-            let request = self.last.request.get_untracked()?;
-            let is_delete = request.kind == RequestKind::Delete;
-            let is_over = match outcome {
-                WriteOutcome::Discarded(_) => is_delete,
-                WriteOutcome::Committed { effect, .. } => !is_delete || effect == Some(false),
-                WriteOutcome::Open(_) | WriteOutcome::Unknown(_) => false,
-            };
-            let id = request.delete.filter(|_| is_over)?;
-            self.deletes.write().end_undo(id);
-            Some(())
         });
     }
 
@@ -149,7 +132,18 @@ impl Form {
         let cluster = self.client.cluster();
         let label = with_verb("delete", &key);
         let start_ms = ticking_ms();
-        let delete = cluster.data.delete(&key, begun.follow(options));
+        // There is nothing to undo if the delete turns out to have deleted nothing.
+        let options = begun.follow_with(options, move |outcome| {
+            if let WriteOutcome::Discarded(_)
+            | WriteOutcome::Committed {
+                effect: Some(false),
+                ..
+            } = outcome
+            {
+                self.deletes.write().end_undo(id);
+            }
+        });
+        let delete = cluster.data.delete(&key, options);
         let result = self
             .requests
             .track(label, options.node, Outcome::Saved, delete)

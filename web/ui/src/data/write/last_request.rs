@@ -1,18 +1,21 @@
-//! The request that a result box is about. If a write gets no answer, this follows it until the visitor's next request.
+//! The request that a result box is about.
+
+use std::cell::Cell;
 
 use leptos::prelude::*;
 
 use crate::state::live::Client;
 use crate::state::shown::Shown;
+use crate::state::unanswered::UnansweredWrites;
 use crate::widgets::action::{ActionMessage, ActionStatus, Title};
 use crate::widgets::visible_text;
-use model::outcome::{Missing, WriteOutcome};
+use model::outcome::WriteOutcome;
 use model::recording::command::{BRIEF_MAX, brief_key, shortened};
-use model::{ApiError, CallOptions, Written};
-use view_model::keys::deletes::DeleteId;
+use model::{ApiError, CallOptions, Code, Written};
 use view_model::keys::order::{Progress, SentWrite, WriteOrder};
+use view_model::sent_writes::Sent;
 use view_model::text::invisible::plain;
-use view_model::write_result::{Heading, RequestKind, Tone, heading};
+use view_model::write_result::{Call, Heading, RequestKind, Tone, heading};
 
 #[derive(Clone)]
 pub struct Request {
@@ -20,8 +23,6 @@ pub struct Request {
     pub key: String,
     /// The request in the words of the logs, such as "city = Oslo".
     label: String,
-    /// The delete that this request carries out or undoes.
-    pub delete: Option<DeleteId>,
 }
 
 impl Request {
@@ -35,7 +36,6 @@ impl Request {
             kind: RequestKind::Put,
             key: key.to_owned(),
             label,
-            delete: None,
         }
     }
 
@@ -44,7 +44,6 @@ impl Request {
             kind,
             key: key.to_owned(),
             label: format!("{verb} {}", plain(&brief_key(key))),
-            delete: None,
         }
     }
 }
@@ -54,14 +53,12 @@ pub struct LastRequest {
     client: Client,
     shown: Shown,
     pub action: ActionStatus,
-    pub request: RwSignal<Option<Request>>,
-    /// `None` until the nodes have been asked about the write.
-    pub outcome: RwSignal<Option<WriteOutcome>>,
-    /// When the outcome last changed, on the cluster's clock.
-    pub changed_ms: StoredValue<f64>,
+    request: RwSignal<Option<Request>>,
+    writes: UnansweredWrites,
     /// Counts the requests, so that a slow one can't take the place of a later one.
     number: StoredValue<u64>,
-    ticket: StoredValue<Option<u64>>,
+    /// The ticket of the request, once it has been sent as a write.
+    ticket: RwSignal<Option<u64>>,
     order: RwSignal<WriteOrder>,
 }
 
@@ -70,6 +67,7 @@ pub struct Begun {
     last: LastRequest,
     request: Request,
     number: u64,
+    ticket: Cell<u64>,
 }
 
 impl LastRequest {
@@ -79,34 +77,28 @@ impl LastRequest {
             shown,
             action,
             request: RwSignal::new(None),
-            outcome: RwSignal::new(None),
-            changed_ms: StoredValue::new(0.0),
+            writes: UnansweredWrites::get(),
             number: StoredValue::new(0),
-            ticket: StoredValue::new(None),
+            ticket: RwSignal::new(None),
             order: RwSignal::default(),
         };
         // After a simulation has gone to another moment, the write may never have been made.
         Effect::new(move |_| {
             shown.track_jumps();
-            if last.outcome.read_untracked().is_some() && !untrack(|| action.is_waiting()) {
+            let has_failed_before =
+                |call: Call| matches!(call, Call::Failed(error) if error.code != Code::Jumped);
+            if untrack(|| last.ticket.get().and(action.with_call(has_failed_before))) == Some(true)
+            {
                 action.clear();
             }
-            last.stop_following();
             last.order.set(WriteOrder::default());
         });
-        // The nodes needn't be asked about a write that has an answer, or whose result is no longer shown.
-        Effect::new(move |_| {
-            if !action.may_take_effect() {
-                last.stop_following();
-            }
-        });
-        on_cleanup(move || last.stop_asking());
         last
     }
 
     /// Call this right before the action that makes the request.
     pub fn begin(self, request: Request) -> Begun {
-        self.stop_following();
+        self.ticket.set(None);
         // With the paper's rules, a write may have no session. etcd has no sessions.
         let has_session = self.shown.capabilities.logs && !self.shown.is_paper.get_untracked();
         let control = self.client.cluster().control().ok().filter(|_| has_session);
@@ -120,26 +112,14 @@ impl LastRequest {
             last: self,
             request,
             number: self.number.get_value(),
+            ticket: Cell::new(0),
         }
     }
 
-    fn stop_following(self) {
-        self.stop_asking();
-        self.set_outcome(None);
-    }
-
-    fn stop_asking(self) {
-        let ticket = self.ticket.try_update_value(Option::take).flatten();
-        if let (Some(ticket), Ok(control)) = (ticket, self.client.cluster().control()) {
-            control.outcomes.stop(ticket);
-        }
-    }
-
-    fn set_outcome(self, outcome: Option<WriteOutcome>) {
-        if self.outcome.try_with_untracked(|known| *known != outcome) == Some(true) {
-            self.changed_ms.set_value(browser::clock::cluster_ms());
-            self.outcome.set(outcome);
-        }
+    /// When the write's outcome last changed, on the cluster's clock. `None` if it has an answer.
+    pub fn changed_ms(self) -> Option<f64> {
+        let sent = self.writes.sent.read();
+        Some(sent.get(self.ticket.get()?)?.changed_ms)
     }
 
     fn set_progress(self, number: u64, progress: Progress) {
@@ -147,9 +127,11 @@ impl LastRequest {
             .try_update(|order| order.on_progress(number, progress));
     }
 
-    fn title(self) -> Option<Title> {
+    fn title(self, is_detailed: bool) -> Option<Title> {
         let request = self.request.get()?;
-        let outcome = self.outcome.read();
+        let sent = self.writes.sent.read();
+        let write = self.ticket.get().and_then(|ticket| sent.get(ticket));
+        let outcome = write.and_then(|Sent { write, .. }| write.outcome.as_ref());
         let has_archive = self.shown.has_archive.get();
         let Heading {
             tone,
@@ -157,14 +139,9 @@ impl LastRequest {
             details,
         } = self
             .action
-            .with_call(|call| heading(request.kind, call, outcome.as_ref(), has_archive))??;
-        let (class, mark) = match tone {
-            Tone::Good => ("good", "✓"),
-            Tone::Neutral => ("neutral", ""),
-            Tone::Doubtful => ("warn", "?"),
-            Tone::Bad => ("bad", "✕"),
-        };
-        let claims = match &*outcome {
+            .with_call(|call| heading(request.kind, call, outcome, has_archive, is_detailed))??;
+        let (class, mark) = look(tone);
+        let claims = match outcome {
             Some(outcome) if details.is_some() => format!(" outcome={outcome:?}"),
             _ => String::new(),
         };
@@ -179,6 +156,16 @@ impl LastRequest {
     }
 }
 
+/// The class and the symbol of a result.
+fn look(tone: Tone) -> (&'static str, &'static str) {
+    match tone {
+        Tone::Good => ("good", "✓"),
+        Tone::Neutral => ("neutral", ""),
+        Tone::Doubtful => ("warn", "?"),
+        Tone::Bad => ("bad", "✕"),
+    }
+}
+
 impl Begun {
     /// Whether the visitor has made no other request since. Only then may its outcome change what the form shows.
     pub fn is_last(&self) -> bool {
@@ -187,41 +174,45 @@ impl Begun {
 
     /// Returns the options with which to send the write, so that its outcome can be followed. Pass its result to [`Self::finish`].
     pub fn follow(&self, options: CallOptions) -> CallOptions {
+        self.follow_with(options, |_| ())
+    }
+
+    /// Like [`Self::follow`]. `on_outcome` gets each result of asking the nodes, also after the visitor's next request.
+    pub fn follow_with(
+        &self,
+        options: CallOptions,
+        on_outcome: impl Fn(&WriteOutcome) + 'static,
+    ) -> CallOptions {
         let (last, number) = (self.last, self.number);
+        let Request { kind, key, label } = &self.request;
         last.order.try_update(|order| {
             order.on_sent(SentWrite {
                 number,
-                key: self.request.key.clone(),
-                label: self.request.label.clone(),
+                key: key.clone(),
+                label: label.clone(),
                 sent_ms: browser::clock::cluster_ms(),
                 progress: Progress::Waiting,
             })
         });
-        if !self.is_last() {
-            return options;
-        }
-        last.action.keep_open_failure();
-        let Ok(control) = last.client.cluster().control() else {
-            last.set_outcome(Some(WriteOutcome::Unknown(Missing::Logs)));
-            return options;
-        };
-        let on_outcome = move |outcome| {
-            match outcome {
+        let is_put = *kind == RequestKind::Put;
+        let on_outcome = move |outcome: &WriteOutcome| {
+            match *outcome {
                 WriteOutcome::Committed { index, effect } => {
-                    let has_effect = effect == Some(true);
+                    let has_effect = effect.unwrap_or(is_put);
                     last.set_progress(number, Progress::Answered { index, has_effect });
                 }
                 WriteOutcome::Discarded(_) => last.set_progress(number, Progress::Failed),
                 WriteOutcome::Open(_) | WriteOutcome::Unknown(_) => {}
             }
-            last.set_outcome(Some(outcome));
+            on_outcome(outcome);
         };
-        let ticket = Some(
-            control
-                .outcomes
-                .follow(self.request.key.clone(), on_outcome),
-        );
-        last.ticket.set_value(ticket);
+        let ticket = last.writes.follow(key, label, *kind, Box::new(on_outcome));
+        self.ticket.set(ticket);
+        let ticket = Some(ticket);
+        if self.is_last() {
+            last.action.keep_open_failure();
+            last.ticket.set(ticket);
+        }
         CallOptions { ticket, ..options }
     }
 
@@ -235,14 +226,22 @@ impl Begun {
             Err(_) => Progress::Unanswered,
         };
         self.last.set_progress(self.number, progress);
+        self.last
+            .writes
+            .finish(self.ticket.get(), result.as_ref().err());
     }
 }
 
 /// The result of the last request, below a heading that names the request. A warning follows if an earlier write came after it,
 /// or has no answer.
 #[component]
-pub fn RequestResult(last: LastRequest) -> impl IntoView {
-    let title = Memo::new(move |_| last.title());
+pub fn RequestResult(
+    last: LastRequest,
+    /// Whether to explain what became of a write without an answer, because no list beside it does.
+    #[prop(optional)]
+    is_detailed: bool,
+) -> impl IntoView {
+    let title = Memo::new(move |_| last.title(is_detailed));
     let reordering = Memo::new(move |_| last.order.read().reordering());
     let warning = Memo::new(move |_| {
         let doubt = || last.order.read().earlier_doubt(last.number.get_value());
@@ -258,4 +257,30 @@ pub fn RequestResult(last: LastRequest) -> impl IntoView {
             {move || warning.get().map(|sentence| visible_text::sentence(&sentence))}
         </p>
     }
+}
+
+/// The newest outcome of an unanswered write other than the last request. This is for a node's view, which has no list of results.
+#[component]
+pub fn EarlierOutcome(last: LastRequest) -> impl IntoView {
+    let newest = Memo::new(move |_| {
+        let sent = last.writes.sent.read();
+        let write = sent.newest_except(last.ticket.get())?;
+        Some((write.label.clone(), write.row()))
+    });
+    let line = move || {
+        let (label, row) = newest.get()?;
+        let (class, _) = look(row.tone);
+        Some(view! {
+            <p class=format!("told titled {class}") data-testid="earlier-write" data-claims=row.claims title=row.details>
+                "Earlier, "
+                <bdi class="data" translate="no">
+                    {label}
+                </bdi>
+                {format!(" {} ", row.ending)}
+                <b>{format!("{}.", row.verdict)}</b>
+                {format!(" {}", row.brief)}
+            </p>
+        })
+    };
+    view! { <div role="status">{line}</div> }
 }

@@ -74,7 +74,6 @@ pub fn Write(
         deletes: RwSignal::default(),
         remark: RwSignal::new(None),
     };
-    form.follow_late_outcomes();
     let next_example = move || {
         if let Some(next) = a_value.advance() {
             value.set(next.to_owned());
