@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use super::form::Form;
 use super::last_request::{Begun, Request};
-use super::requests::with_verb;
+use super::requests::{if_changed, with_verb};
 use super::result::committed;
 use crate::cluster::map::client::Outcome;
 use crate::widgets::action::Said;
@@ -88,7 +88,7 @@ impl Form {
             let label = with_verb("restore", &key);
             let result = self
                 .requests
-                .track(label, options.node, Outcome::Answered, restore)
+                .track(label, options.node, if_changed, restore)
                 .await;
             self.finish(&begun, &result);
             let result = result?;
@@ -117,7 +117,7 @@ impl Form {
         let read = cluster.data.get(key, options);
         let label = with_verb("read", key);
         self.requests
-            .track(label, options.node, Outcome::Answered, read)
+            .track(label, options.node, |_| Outcome::Answered, read)
             .await
     }
 
@@ -146,7 +146,7 @@ impl Form {
         let delete = cluster.data.delete(&key, options);
         let result = self
             .requests
-            .track(label, options.node, Outcome::Saved, delete)
+            .track(label, options.node, |_| Outcome::Saved, delete)
             .await;
         self.finish(begun, &result);
         // A delete that has timed out may still take effect.

@@ -118,7 +118,7 @@ pub fn CompareAndSwap(form: Form) -> impl IntoView {
     let swap = move || form.swap((!absent.get_untracked()).then(|| expected.get_untracked()));
     // Submitting the form would put the value without its condition.
     let swap_by_enter = move |event: KeyboardEvent| {
-        if is_plain_enter(&event) {
+        if is_plain_enter(&event) && !event.repeat() {
             event.prevent_default();
             swap();
         }
@@ -171,10 +171,18 @@ fn is_plain_enter(event: &KeyboardEvent) -> bool {
     event.key() == "Enter" && !event.shift_key()
 }
 
+/// Keeps a held Enter key from sending a form's request again and again.
+pub fn ignore_held_enter(event: &KeyboardEvent) {
+    if is_plain_enter(event) && event.repeat() {
+        event.prevent_default();
+    }
+}
+
 /// A value may have several lines, so its field is one for long texts. There, Enter would begin a new line.
 fn submit_by_enter(event: KeyboardEvent) {
     let field: Option<HtmlTextAreaElement> = event.target().and_then(|it| it.dyn_into().ok());
     if is_plain_enter(&event)
+        && !event.repeat()
         && let Some(form) = field.and_then(|it| it.form())
     {
         event.prevent_default();

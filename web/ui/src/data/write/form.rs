@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use super::last_request::{Begun, LastRequest, Request};
-use super::requests::{Requests, pair, with_verb};
+use super::requests::{Requests, if_changed, pair, with_verb};
 use super::result::{committed, quoted, with_duration};
 use crate::cluster::controls::read_target::word;
 use crate::cluster::map::client::Outcome;
@@ -93,8 +93,7 @@ impl Form {
                     None => data.put(key, value, options).await,
                 }
             };
-            let success = if original.is_some() { Outcome::Answered } else { Outcome::Saved };
-            let result = self.requests.track(pair(key, &write.1), node, success, call).await;
+            let result = self.requests.track(pair(key, &write.1), node, if_changed, call).await;
             self.finish(&begun, &result);
             // Sending a bad key again wouldn't help.
             let is_settled = result.as_ref().err().is_none_or(|error| error.code == Code::BadArgument);
@@ -138,7 +137,7 @@ impl Form {
                 .track(
                     with_verb("read", &key),
                     options.node,
-                    Outcome::Answered,
+                    |_| Outcome::Answered,
                     cluster.data.get(&key, options),
                 )
                 .await?;
@@ -174,12 +173,7 @@ impl Form {
             );
             let result = self
                 .requests
-                .track(
-                    with_verb("swap", &key),
-                    options.node,
-                    Outcome::Answered,
-                    cas,
-                )
+                .track(with_verb("swap", &key), options.node, if_changed, cas)
                 .await;
             self.finish(&begun, &result);
             let if_unchanged = match expected {

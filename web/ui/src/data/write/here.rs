@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::EXAMPLE_VALUES;
 use super::example::Example;
-use super::fields::{KeyField, ValueField};
+use super::fields::{KeyField, ValueField, ignore_held_enter};
 use super::last_request::{LastRequest, Request};
 use super::result::committed;
 use crate::cluster::controls::Controls;
@@ -67,6 +67,7 @@ pub fn WriteHere(
             class="write-here"
             aria-label="Write to this node"
             autocomplete="off"
+            on:keydown=move |event| ignore_held_enter(&event)
             on:input=move |_| action.forget_bad_argument()
             on:submit=move |event| {
                 event.prevent_default();

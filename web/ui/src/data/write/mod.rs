@@ -18,7 +18,9 @@ use leptos::web_sys::SubmitEvent;
 
 use self::answer::Answer;
 use self::example::Example;
-use self::fields::{CompareAndSwap, KeyField, ValueField, focus_at_end, focused_textarea};
+use self::fields::{
+    CompareAndSwap, KeyField, ValueField, focus_at_end, focused_textarea, ignore_held_enter,
+};
 use self::form::Form;
 use self::last_request::LastRequest;
 use self::requests::Requests;
@@ -163,7 +165,10 @@ pub fn Write(
                 <Pace shown />
             </div>
             <form
-                on:keydown=move |event| is_tabbing.set_value(event.key() == "Tab")
+                on:keydown=move |event| {
+                    ignore_held_enter(&event);
+                    is_tabbing.set_value(event.key() == "Tab");
+                }
                 on:pointerdown=move |_| is_tabbing.set_value(false)
                 on:focusin=select_after_tab
                 on:submit=put

@@ -13,7 +13,7 @@ use crate::state::shown::Shown;
 use model::experiments::ledger::Ledger;
 use model::recording::command::key_end;
 use model::recording::command::shortened;
-use model::{ApiError, Code};
+use model::{ApiError, Code, Written};
 use view_model::text::bidi::isolated;
 use view_model::text::invisible::plain;
 
@@ -109,7 +109,7 @@ impl Requests {
                 })
         };
         // The experiment handles the result.
-        _ = self.track(text, node, success, call).await;
+        _ = self.track(text, node, |_| success, call).await;
     }
 
     /// Shows a call while it waits, and then its outcome. `node` is the one that a person has chosen.
@@ -117,7 +117,7 @@ impl Requests {
         self,
         text: String,
         node: Option<u64>,
-        success: Outcome,
+        success: impl FnOnce(&T) -> Outcome,
         call: impl Future<Output = Result<T, ApiError>>,
     ) -> Result<T, ApiError> {
         let (number, text) = (self.sent.get_value() + 1, isolated(&plain(&text)));
@@ -132,7 +132,7 @@ impl Requests {
         let is_last = move || self.sent.get_value() == number;
         let asked = node.unwrap_or(asked_node(self.client));
         let (outcome, node) = match &result {
-            Ok(_) => (success, asked),
+            Ok(answer) => (success(answer), asked),
             Err(error) if error.says_nothing_happened() => (Outcome::Failed, node.unwrap_or(0)),
             Err(_) => (Outcome::Unknown, asked),
         };
@@ -157,6 +157,15 @@ impl Requests {
 
 fn field(object: &JsValue, name: &str) -> JsValue {
     js_sys::Reflect::get(object, &name.into()).unwrap_or_default()
+}
+
+/// What the map says about an answered put or compare-and-swap. "Committed" would suggest that a refused one had changed the key.
+pub fn if_changed(written: &Written) -> Outcome {
+    if written.effect {
+        Outcome::Saved
+    } else {
+        Outcome::Answered
+    }
 }
 
 pub fn pair(key: &str, value: &str) -> String {
