@@ -89,6 +89,7 @@ pub const CASES: &[Entry] = &[
     )
     .waiting(),
     entry!(CHROMIUM, write_outcomes::a_nodes_view_follows_its_write),
+    entry!(CHROMIUM, write_outcomes::a_held_key_sends_one_edit),
     entry!(CHROMIUM, write_outcomes::an_overtaken_write_is_reported),
     entry!(
         CHROMIUM,

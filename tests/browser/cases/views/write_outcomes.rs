@@ -16,14 +16,17 @@ pub async fn a_replaced_write_is_discarded(case: &Case) -> Result<()> {
     tab.press(&format!("more-{old}")).await?;
     tab.press("put-here").await?;
     tab.fails("result", "TIMEOUT").await?;
-    let held = format!("Only node {old} has it, as entry {index}.");
-    tab.says_all("result", &["city = Oslo timed out", &held])
+    tab.says("result", "city = Oslo timed out").await?;
+    let copy = format!("LogCopy {{ node: {old}, index: {index} }}");
+    let held = format!("Open(Held {{ copies: [{copy}], is_only: true");
+    tab.claims("result", &format!("Failed TIMEOUT outcome={held}"))
         .await?;
     tab.picture("write-timed-out").await?;
 
     tab.call("heal", json!([])).await?;
-    let replaced = format!("Node {old} had it as entry {index}");
-    tab.says_all("result", &["city = Oslo was discarded", &replaced])
+    tab.says("result", "city = Oslo was discarded").await?;
+    let replaced = format!("Discarded(Replaced({copy}))");
+    tab.claims("result", &format!("Failed TIMEOUT outcome={replaced}"))
         .await?;
     tab.picture("write-discarded").await?;
     tab.says(&format!("log-{old}"), "cancel write: city")
@@ -43,17 +46,18 @@ pub async fn a_late_delete_is_committed(case: &Case) -> Result<()> {
     tab.call_each("crash", followers.clone()).await?;
     tab.fill("key", "city").await?;
     tab.press("delete").await?;
-    let open = ["delete city timed out", "can still be committed"];
+    let open = ["delete city timed out", "may still take effect"];
     tab.says_all("result", &open).await?;
 
     tab.call("start", json!([followers[0]])).await?;
-    let entry = format!("as entry {index}.");
-    tab.says_all("result", &["delete city was committed after all", &entry])
+    tab.says("result", "delete city was committed after all")
         .await?;
+    let committed = format!("Failed TIMEOUT outcome=Committed {{ index: {index},");
+    tab.claims("result", &committed).await?;
     tab.ensure_absent("city").await
 }
 
-/// A node's view follows its write too, although the visitor presses other buttons meanwhile.
+/// A node's view follows its writes too, also after the next one.
 pub async fn a_nodes_view_follows_its_write(case: &Case) -> Result<()> {
     let page = case.open_healthy(3, "&check_quorum=off").await?;
     let old = page.healthy(3).await?;
@@ -73,7 +77,14 @@ pub async fn a_nodes_view_follows_its_write(case: &Case) -> Result<()> {
     view.says_all("result", &["greeting = ", "timed out", &held])
         .await?;
     view.picture("window-timed-out").await?;
+    view.fill("key", "city").await?;
+    view.press("put").await?;
+    view.says_all("result", &["city = ", "timed out"]).await?;
+    view.says("earlier-write", "greeting = ").await?;
+    view.claims("earlier-write", "Open(Held").await?;
+    view.picture("window-two-writes").await?;
     view.call("heal", json!([])).await?;
+    view.claims("earlier-write", "Discarded(Replaced").await?;
     view.says("result", "was discarded").await.map(drop)
 }
 
@@ -215,4 +226,26 @@ pub async fn a_repeated_write_names_the_first_one(case: &Case) -> Result<()> {
     }
     tab.says("write-order", "city = Oslo").await?;
     tab.picture("repeated-write").await
+}
+
+/// Holding Enter sends one write. An edit that has changed its key is shown on the map as committed.
+pub async fn a_held_key_sends_one_edit(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    tab.put("city", "Oslo").await?;
+    tab.says("recent-keys", "Oslo").await?;
+    tab.press("edit-key-city").await?;
+    tab.until_focused("value").await?;
+    tab.type_keys("!").await?;
+    let index = tab.agreement(1).await?.applied;
+    for is_repeated in [false, true, true, true] {
+        let key =
+            json!({ "type": "keyDown", "key": "Enter", "text": "\r", "autoRepeat": is_repeated });
+        tab.cdp("Input.dispatchKeyEvent", key).await?;
+    }
+    tab.shows_write().await?;
+    tab.claims("client", "Saved").await?;
+    tab.ensure_value("city", "Oslo!").await?;
+    let next = tab.put("next", "1").await?["index"].clone();
+    ensure!(next == json!(index + 2), "{index} was followed by {next}");
+    Ok(())
 }

@@ -26,7 +26,7 @@ use self::cluster::Cluster;
 
 const SEEDS: u64 = 40;
 /// Seeds with kinds of claims that the first ones lack. With `--nocapture`, a run prints a seed for each kind.
-const RARE: &[u64] = &[50, 57, 114, 312, 420, 798];
+const RARE: &[u64] = &[50, 57, 114, 312, 420, 440, 798];
 
 /// Ends a check with a sentence that says what is false.
 macro_rules! ensure {

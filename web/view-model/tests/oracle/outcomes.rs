@@ -9,12 +9,12 @@ use model::outcome::{Discarded, FOLLOWED_MAX, LogCopy, Whereabouts, WriteId, Wri
 use model::worker::report::status_of;
 use model::{NodeStatus, State, Status};
 use tabraft::client::{Call, Client, Input, Operation, Output, Target, Writes};
-use tabraft::kv::{Command, Op};
+use tabraft::kv::{Command, Op, Outcome};
 use tabraft::node::{self, Node, Rules};
 use tabraft::sim::World;
 use tabraft::sim::campaign::{Director, Scenario};
 use tabraft::sim::host::State as HostState;
-use tabraft::wire::{Address, Envelope};
+use tabraft::wire::{Address, Answer, Body, Envelope};
 
 use crate::ensure;
 use crate::kinds::check_kinds;
@@ -22,6 +22,8 @@ use crate::kinds::check_kinds;
 const ROUND_MS: u64 = 40;
 /// How long the run goes on after the last fault.
 const AFTER_MS: u64 = 6_000;
+/// How much longer it goes on while a write is open. After many timeouts, the client waits long before it retries a request.
+const OVERTIME_MS: u64 = 20_000;
 /// A visitor sends the next write after one of these times, even if the last one is still open, or its call still waits.
 const PATIENCE_MS: [u64; 4] = [100, 600, 4_000, 4_000];
 /// The simulator's own clients have small ids.
@@ -94,7 +96,16 @@ pub fn check(seed: u64, is_paper: bool) -> Result<(), String> {
     }
     let mut director = Director::of(scenario, &mut world);
     let mut has_relented = false;
-    while world.agenda.now() < torment_ms + AFTER_MS {
+    let end_ms = |visitor: &Visitor| {
+        torment_ms
+            + AFTER_MS
+            + if visitor.has_open_write() {
+                OVERTIME_MS
+            } else {
+                0
+            }
+    };
+    while world.agenda.now() < end_ms(&visitor) {
         world.run(ROUND_MS);
         let now_ms = world.agenda.now();
         while !has_relented && director.due_ms(&world) == Some(now_ms) {
@@ -134,6 +145,11 @@ impl Visitor {
         let status = status(world);
         let nodes = running(world).map(|node| (node.id(), node.role(), node.term()));
         let target = Target::choose(&nodes.collect::<Vec<_>>());
+        if self.has_session {
+            world
+                .mailbox
+                .retain(|envelope| !answers_membership_change(envelope));
+        }
         let mut inputs = Vec::from_iter(world.mailbox.drain(..).map(Input::Receive));
         inputs.extend([Input::Target(target), Input::Tick]);
         self.followed
@@ -175,6 +191,11 @@ impl Visitor {
             }
         }
         Ok(())
+    }
+
+    /// Only a write with a session is sure to get an outcome.
+    fn has_open_write(&self) -> bool {
+        self.has_session && self.followed.iter().any(|followed| !followed.is_known)
     }
 
     fn call(&mut self, operation: Operation, node: Option<u64>, deadline_ms: u64) -> Input {
@@ -304,9 +325,8 @@ impl Visitor {
             let newest = world.replicas.newest();
             !node.member || (node.state == State::Running && node.last_index == newest)
         });
-        let is_open = |followed: &Followed| !followed.is_known;
         ensure!(
-            !(is_healthy && self.has_session && self.followed.iter().any(is_open)),
+            !(is_healthy && self.has_open_write()),
             "a write is still open, although the cluster has recovered"
         );
         Ok(())
@@ -427,6 +447,16 @@ impl Truth<'_> {
                 .ids(|node| node.member && was_member(node.id))
                 .is_empty()
     }
+}
+
+/// The mailbox also gets the replies to the scenario's membership changes. They have the same id as the request for a session.
+fn answers_membership_change(envelope: &Envelope) -> bool {
+    let Body::Replies { replies, .. } = &envelope.body else {
+        return false;
+    };
+    replies.iter().any(|reply| {
+        matches!(reply.answer, Answer::Applied(applied) if reply.id == 1 && applied.outcome != Outcome::Opened)
+    })
 }
 
 /// All writes look alike, so that matching them by their text would fail.
