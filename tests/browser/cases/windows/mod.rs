@@ -76,8 +76,8 @@ async fn are_closed(case: &Case, tabs: &[Tab]) -> Result<()> {
     .await
 }
 
-/// The windows work without the first page, the leader's comes back with one press, and one of them takes all nodes back
-/// while a node is down.
+/// The windows work without the first page, the leader's comes back with one press, and one of them takes the nodes back.
+/// A node that was crashed stays down.
 pub async fn side_by_side(case: &Case) -> Result<()> {
     let page = case.open_healthy(3, "&tick_ms=200").await?;
     let mut windows = open_all(case, &page, 3).await?;
@@ -96,10 +96,15 @@ pub async fn side_by_side(case: &Case) -> Result<()> {
     last.shows_badge("degraded").await?;
     last.press("outside-bring-back").await?;
     are_closed(case, &windows).await?;
-    last.sees("all nodes to run here", |status| {
-        Ok(status.nodes.iter().all(|node| node.here))
+    last.sees("only the crashed node to be missing", |status| {
+        Ok((status.nodes.iter()).all(|node| node.here == (node.id != leader)))
     })
     .await?;
+    last.says(&format!("map-role-{leader}"), "crashed").await?;
+    last.until(&format!("the('card-reopen-{leader}')")).await?;
+    last.picture("back-with-a-crashed-node").await?;
+    last.press(&format!("card-start-{leader}")).await?;
+    last.healthy(3).await?;
     last.claims("counter", "on=false").await?;
     last.shows_notices(&[Cause::CounterStopped]).await?;
     last.until("!/host=|view=/.test(location.search) && !window.name && !the('bring-back')")

@@ -166,11 +166,17 @@ impl Windows {
         }
     }
 
-    /// Takes all nodes into this page, closes their windows, and switches *Keep writing* off.
+    /// Takes the nodes into this page, closes all windows, and switches *Keep writing* off.
     ///
     /// A node that can't move doesn't hold up the others. It gets a notice, which disappears when the node arrives.
     async fn take_all(&'static self) -> Result<(), ApiError> {
         let notices = &self.peers.page.notices;
+        // This is decided first, because closing a window that still loads can crash a node that it has just got.
+        let members = {
+            let state = self.peers.state();
+            let voters = state.status("", &[]).newest_quorum().voters().len();
+            state.members_to_bring_back(self.peers.page.settings().revives(voters))
+        };
         let was_writing = self.counter.is_on();
         let switched = self.counter.switch(false).await;
         if was_writing && switched.is_ok() {
@@ -185,9 +191,6 @@ impl Windows {
         }
         self.become_ordinary();
         self.remind_of_check_quorum();
-        // Nodes that are down come first, so that a majority runs. The leader is last, so that it hands over only once.
-        let (mut members, leader) = (self.peers.state().members(), self.peers.state().leader());
-        members.sort_by_key(|id| (self.peers.state().is_running(*id), Some(*id) == leader));
         for id in members {
             notices.remove_cause(Cause::Start(id));
             match self.move_here(id).await {
@@ -265,8 +268,8 @@ impl Windows {
             return;
         }
         spawn_local(async {
-            let has_failed = |id: &u64| self.peers.state().failure(*id).is_some();
-            let is_empty = || self.status().here.iter().all(has_failed);
+            let is_down = |id: &u64| !self.peers.state().is_running(*id);
+            let is_empty = || self.status().here.iter().all(is_down);
             if self.peers.page.updates.wait_until(LEAVE_MS, is_empty).await
                 && self.own().is_some()
                 && !window::try_close()

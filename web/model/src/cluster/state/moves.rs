@@ -1,4 +1,4 @@
-//! Says why a node has not moved to another tab or window yet.
+//! Says which nodes move to another tab or window, and why one has not moved yet.
 //!
 //! The node's next worker stays in the queue for the node's lock. So these errors have the code `TIMEOUT`: the move
 //! still happens once the obstacle is gone.
@@ -7,6 +7,20 @@ use super::ClusterState;
 use crate::{ApiError, Code, DiskFault};
 
 impl ClusterState {
+    /// The members that *Back to one page* takes, in order. A node that was crashed or shut down stays down, unless the
+    /// cluster `revives` it anyway. One that has failed is taken, because only its own window would try it again.
+    pub fn members_to_bring_back(&self, revives: bool) -> Vec<u64> {
+        let mut members = self.members();
+        members.retain(|id| {
+            self.is_running(*id)
+                || self.awaited.contains(id)
+                || !self.record.stopped.contains(id) && (revives || self.failure(*id).is_some())
+        });
+        // Nodes that are down come first, so that a majority runs. The leader is last, so that it hands over only once.
+        members.sort_by_key(|id| (self.is_running(*id), Some(*id) == self.leader()));
+        members
+    }
+
     /// Returns what keeps a node from leaving its tab, if the visitor has to act before it can.
     pub fn obstacle_to_move(&self, id: u64) -> Option<ApiError> {
         if !self.is_running(id) {
@@ -70,6 +84,17 @@ mod tests {
         for second in 1..=8 {
             cluster.check_silence(f64::from(second) * 1_000.0, &[1, 3]);
         }
+    }
+
+    #[test]
+    fn nodes_that_the_visitor_took_down_are_not_brought_back() {
+        let mut cluster = cluster(5);
+        cluster.on_ended(2, None);
+        cluster.on_ended(3, None);
+        cluster.set_stopped(3, true);
+        cluster.on_ended(5, Some(ApiError::new(Code::StorageFull, "")));
+        assert_eq!(cluster.members_to_bring_back(false), [5, 4, 1]);
+        assert_eq!(cluster.members_to_bring_back(true), [2, 5, 4, 1]);
     }
 
     #[test]

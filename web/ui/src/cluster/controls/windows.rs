@@ -172,7 +172,7 @@ pub fn BringBack(controls: Controls, action: ActionStatus, hook: &'static str) -
             class="bring-back"
             type="button"
             data-testid=hook
-            title=concat!("Moves all nodes into one page, closes their windows, and switches ", label!(keep_writing), " off")
+            title=concat!("Moves the running nodes into one page, closes all windows, and switches ", label!(keep_writing), " off")
             on:click=controls.with_windows(action, bring_back)
         >
             "Back to one page"
