@@ -57,7 +57,7 @@ impl Disks {
     }
 
     /// Reads a whole disk, and says whether its node could start from it.
-    pub(crate) async fn replay(self, id: u64) -> Result<DiskPage, ApiError> {
+    pub async fn replay(self, id: u64) -> Result<DiskPage, ApiError> {
         self.read(
             id,
             DiskQuery {

@@ -2,7 +2,9 @@
 
 use super::allowed_verbs::AllowedVerbs;
 use super::verb::Verb;
+use crate::text::figures::grouped;
 use model::label;
+use model::worker::inside::DiskPage;
 use tabraft::wire::Quorum;
 
 /// What a verb will destroy, or `None` if it can be undone.
@@ -53,14 +55,45 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
         | Verb::FailNextWrite
         | Verb::RepairDisk => return None,
     };
-    let destroys_disk = !matches!(verb, Verb::Remove | Verb::Replace);
-    Some(if destroys_disk && of.is_disk_needed {
+    Some(match verb {
+        Verb::Remove | Verb::Replace => text,
+        _ => with_lost_majority(text, of),
+    })
+}
+
+/// The warning for [`Verb::DamageSnapshot`], once the node's whole `disk` has been read and checked for damage.
+///
+/// Recovery needs an intact snapshot and the WAL after it. A node deletes a part of its WAL only together with the
+/// snapshots that need it, so any intact older snapshot is enough.
+pub fn snapshot_warning(of: &AllowedVerbs, disk: &DiskPage) -> String {
+    let question = format!("Corrupt node {}'s newest snapshot for good?", of.id);
+    if disk.damage.is_some() {
+        return format!("{question} Its disk is already too damaged to start from.");
+    }
+    let mut older = disk.snapshots.iter().rev().skip(1);
+    match older.find(|row| row.content.is_some()) {
+        Some(row) => format!(
+            "{question} The node can recover from its older snapshot, at index {}, and the log after it.",
+            grouped(row.index)
+        ),
+        None => with_lost_majority(
+            format!(
+                "{question} The node has no intact older snapshot. It can never start again, unless it takes a new \
+                 snapshot before it stops."
+            ),
+            of,
+        ),
+    }
+}
+
+fn with_lost_majority(text: String, of: &AllowedVerbs) -> String {
+    if of.is_disk_needed {
         format!(
             "{text} Without its disk, the majority is lost for good, and only new nodes can continue."
         )
     } else {
         text
-    })
+    }
 }
 
 /// What remains after a removal.

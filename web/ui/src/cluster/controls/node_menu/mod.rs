@@ -13,6 +13,7 @@ mod state;
 
 use leptos::html;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 use leptos::web_sys::KeyboardEvent;
 
 use self::input::on_arrow_key;
@@ -30,13 +31,14 @@ use crate::widgets::highlight::all;
 use crate::widgets::input::on_escape;
 use model::NodeStatus;
 use model::protocol::simulated::ToSimulation;
+use model::worker::inside::DiskPage;
 use view_model::map::sides::sides;
 use view_model::navigation::control::Control;
 use view_model::navigation::open::Menu;
 use view_model::nodes::menu::submenu::Submenu;
 use view_model::nodes::menu::{Action, Group, LessonLink, MenuFacts, role_and_term};
 use view_model::nodes::verb::Verb;
-use view_model::nodes::warning::warning;
+use view_model::nodes::warning::{snapshot_warning, warning};
 use view_model::paper::figure2;
 
 /// The id of the main list's element.
@@ -217,9 +219,35 @@ fn Confirmation(menu: OpenMenu, verb: Verb) -> impl IntoView {
             menu.run(verb);
         }
     });
-    let text = Signal::derive(move || warning(verb, &menu.node.allowed.read()).unwrap_or_default());
+    let disk = (verb == Verb::DamageSnapshot).then(|| read_disk(menu.node));
+    let text = Signal::derive(move || {
+        let allowed = menu.node.allowed.read();
+        match disk.and_then(|disk| disk.get()) {
+            Some(disk) => snapshot_warning(&allowed, &disk),
+            None => warning(verb, &allowed).unwrap_or_default(),
+        }
+    });
     let hook = Control::of_verb(verb, menu.node.id).test_id();
     view! { <Question text verb=verb.short_label() hook answer /> }
+}
+
+/// Reads a node's whole disk, and again after each new snapshot. It is `None` until then, or if it can't be read.
+fn read_disk(NodeControls { controls, id, .. }: NodeControls) -> RwSignal<Option<DiskPage>> {
+    let disk = RwSignal::new(None);
+    let newest = Memo::new(move |_| Some(controls.live.status.read().node(id)?.snapshot_index));
+    Effect::new(move |_| {
+        let index = newest.get();
+        disk.set(None);
+        spawn_local(async move {
+            if let Ok(control) = controls.client.cluster().control()
+                && let Ok(page) = control.disks.replay(id).await
+                && newest.try_get_untracked() == Some(index)
+            {
+                disk.set(Some(page));
+            }
+        });
+    });
+    disk
 }
 
 impl OpenMenu {
