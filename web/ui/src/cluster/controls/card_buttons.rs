@@ -10,6 +10,7 @@ use model::label;
 use model::settings::Hosting;
 use view_model::map::sides::sides;
 use view_model::navigation::control::Control;
+use view_model::nodes::look::is_deposed;
 use view_model::nodes::verb::Verb;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -21,6 +22,8 @@ enum Button {
     RestartHere,
     CutOff,
     Reconnect,
+    /// Sends the form's write to this node. An ordinary write goes to the newest leader.
+    Write,
 }
 
 impl Button {
@@ -34,6 +37,7 @@ impl Button {
             Self::RestartHere => ("Restart here", Verb::Start.hook()),
             Self::CutOff => (label!(cut_off), "cut-off"),
             Self::Reconnect => ("Reconnect", "reconnect"),
+            Self::Write => ("Write to it", "put-here"),
         }
     }
 }
@@ -69,6 +73,7 @@ pub fn CardButtons(
             _ => Some(Button::CutOff),
         };
         match node.state {
+            State::Running if is_deposed(&status, id) => [Some(Button::Write), second],
             State::Running => [Some(Button::Verb(Verb::Crash)), second],
             State::Paused if node.problem_code == Some(model::Code::TabAsleep) => [None; 2],
             State::Paused => [Some(Button::Verb(Verb::Resume)), second],
@@ -142,6 +147,7 @@ fn row<const N: usize>(
                 Button::ReopenWindow => controls.windows()?.show(id).await?,
                 Button::MoveHere => controls.windows()?.move_here(id).await?,
                 Button::RestartHere => _ = controls.run(Verb::Start, id, action).await?,
+                Button::Write => controls.put_at.set(Some(id)),
                 Button::CutOff => change_side(SideChange::CutOffWith(Vec::new())).await?,
                 Button::Reconnect => {
                     let others = untrack(all_sides)
