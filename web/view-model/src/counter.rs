@@ -2,7 +2,7 @@
 
 use std::iter::repeat_n;
 
-use crate::text::figures::grouped;
+use crate::text::figures::{count, grouped};
 use model::experiments::ledger::{Ledger, Outcome, PERIODS_MAX, TICK_MS};
 
 /// One for each of the last seconds, oldest first.
@@ -63,7 +63,7 @@ pub fn total(ledger: &Ledger, verdict: Verdict) -> String {
         }
         Verdict::Lost(lost) => format!(", {} lost", grouped(lost)),
         _ if ledger.is_waiting() => ", 1 waiting".to_owned(),
-        Verdict::Unchecked(count) => format!(", {} can't be checked", grouped(count)),
+        Verdict::Unchecked(_) => ", no loss found".to_owned(),
         Verdict::NoneLost => ", none lost".to_owned(),
         Verdict::Unknown if ledger.saved == 0 => return String::new(),
         Verdict::Unknown if ledger.is_on => ", not checked yet".to_owned(),
@@ -77,10 +77,23 @@ pub fn remark(ledger: &Ledger, now_ms: f64) -> Option<String> {
     if ledger.is_stalled(now_ms) {
         return Some("The counter waits until the browser lets a tab write".to_owned());
     }
+    main_wait(ledger, now_ms)
+}
+
+/// What is behind the [`total`]: how the counter finds a loss, and which writes it can't check.
+pub fn details(ledger: &Ledger) -> String {
     let (first, key) = (Ledger::default().key(), ledger.key());
-    main_wait(ledger, now_ms).or_else(|| {
-        (key != first).then(|| format!("“{first}” is taken, so the counter writes “{key}”"))
-    })
+    let mut text = format!(
+        "Each write adds 1 to the key “{key}”, and checks that it still has the last committed number."
+    );
+    if key != first {
+        text += &format!(" The counter left “{first}”, because somebody else wrote that key.");
+    }
+    if ledger.unchecked() > 0 {
+        let writes = count(ledger.unchecked(), "earlier write", "earlier writes");
+        text += &format!(" So {writes} can no longer be checked.");
+    }
+    text
 }
 
 /// The present wait, or else the longest one among the bars.

@@ -1,4 +1,4 @@
-//! The verdict of the linearizability checker as a sentence, and what it leaves out.
+//! The verdict of the linearizability checker as a sentence, and its details.
 
 use tabraft::check::journal::Standing;
 
@@ -16,12 +16,28 @@ pub fn sentence(standing: &Standing) -> String {
     }
 }
 
+/// The same without a number, for the side column. Only a violation is told in full.
+pub fn verdict(standing: &Standing) -> String {
+    if standing.broken.is_none() && standing.operations > 0 {
+        return "All checked replies were linearizable.".to_owned();
+    }
+    sentence(standing)
+}
+
+/// What the [`verdict`] covers.
+pub fn coverage(standing: &Standing) -> String {
+    format!(
+        "The checker tests whether the replies to this tab could have come from a single copy of the data. It has checked {}.",
+        operations(standing.operations)
+    )
+}
+
 /// What the verdict doesn't cover, or an empty text. `has_counter` says whether *Keep writing* has written anything.
 pub fn exclusions(standing: &Standing, has_counter: bool) -> String {
     let mut sentences = Vec::new();
     if standing.left_out > 0 {
         sentences.push(format!(
-            "{} left out: others write the same keys, or too many calls overlap.",
+            "It left out {}, because others write the same keys, or too many calls overlap.",
             operations(standing.left_out)
         ));
     }
@@ -54,15 +70,17 @@ mod tests {
             sentence(&standing),
             "Linearizable: 12,408 operations checked."
         );
+        assert_eq!(verdict(&standing), "All checked replies were linearizable.");
         standing.left_out = 3;
         standing.operations = 0;
-        assert_eq!(sentence(&standing), "Linearizability was not checked.");
+        assert_eq!(verdict(&standing), "Linearizability was not checked.");
         standing.broken = Some(Broken {
             key: Some("x".to_owned()),
             reason: "no order explains it".to_owned(),
         });
+        standing.operations = 5;
         assert_eq!(
-            sentence(&standing),
+            verdict(&standing),
             "Not linearizable: key \"x\": no order explains it."
         );
     }
@@ -78,7 +96,7 @@ mod tests {
         standing.left_out = 3;
         assert_eq!(
             exclusions(&standing, false),
-            "3 operations left out: others write the same keys, or too many calls overlap."
+            "It left out 3 operations, because others write the same keys, or too many calls overlap."
         );
     }
 }

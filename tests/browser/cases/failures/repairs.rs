@@ -94,6 +94,11 @@ pub async fn counter_reports_losses(case: &Case) -> Result<()> {
     tab.put("count2", "1").await?;
     counts_on(&tab).await?;
     tab.claims("counter", "Unchecked").await?;
+    tab.until("the('counter-details').hidden").await?;
+    tab.press("counter-verdict").await?;
+    tab.says_all("counter-details", &["count3", "can no longer be checked"])
+        .await?;
+    tab.picture("counter-details").await?;
     for key in ["count", "count2"] {
         tab.ensure_value(key, "1").await?;
     }
@@ -111,7 +116,8 @@ pub async fn counter_reports_losses(case: &Case) -> Result<()> {
     let put = tab.call("put", json!(["count3", "1", { "timeoutMs": 200 }]));
     ensure!(put.await.is_err());
     tab.press("help").await?;
-    tab.claims("counter", &format!("lost={saved}"))
+    tab.claims("counter", &format!("lost={saved}")).await?;
+    tab.says("counter-verdict", &format!("{saved} lost"))
         .await
         .map(drop)
 }

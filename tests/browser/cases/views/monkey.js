@@ -183,7 +183,7 @@
 
   const brokenPromises = () => {
     const verdicts = all(".findings .fails, [data-testid=verdict].bad").map((verdict) => verdict.textContent);
-    if (!localStorage.getItem("was-warned")) verdicts.push(...all(".counter b.bad").map((total) => total.textContent));
+    if (!localStorage.getItem("was-warned")) verdicts.push(...all(".counter .total.bad").map((total) => total.textContent));
     return claims("badge") === "Broken" ? [...verdicts, text("broken")] : verdicts;
   };
 

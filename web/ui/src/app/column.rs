@@ -3,7 +3,6 @@
 use leptos::prelude::*;
 
 use super::state::AppState;
-use super::unchecked::Unchecked;
 use crate::app::openers::DiagramSwitch;
 use crate::cluster::logs::entry::Entry;
 use crate::cluster::timeline::verdict::Findings;
@@ -84,8 +83,7 @@ pub fn Column(
                 />
                 {capabilities.disks.then(|| view! { <Counter client shown ledger summary is_guided=guide.runs /> })}
                 <RecentKeys shown source=keys list />
-                <Verdict shown verdict=reports.verdict />
-                <Unchecked verdict=reports.verdict ledger />
+                <Verdict shown verdict=reports.verdict ledger />
             </div>
             <Show when=move || draws_all.get() && !shown.is_puzzle || selection.index().is_some()>
                 <Entry shown selection />

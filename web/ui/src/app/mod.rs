@@ -8,7 +8,6 @@ mod node_view;
 mod openers;
 mod panels;
 mod state;
-mod unchecked;
 
 use leptos::prelude::*;
 

@@ -7,7 +7,7 @@ use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use model::experiments::ledger::{Ledger, Outcome};
 use model::label;
-use view_model::counter::{Doubt, Verdict, bars, remark, total};
+use view_model::counter::{Doubt, Verdict, bars, details, remark, total};
 use view_model::summary::{Help, Summary};
 
 /// `is_guided` says whether an experiment runs. It needs the log for itself.
@@ -44,6 +44,7 @@ pub fn Counter(
             .get()
             .verdict(&ledger.read(), browser::clock::wall_ms())
     });
+    let total = Memo::new(move |_| total(&ledger.read(), verdict.get()));
     let tone = move || match verdict.get() {
         Verdict::Lost(_) => "bad",
         _ if ledger.read().is_waiting() => "warn",
@@ -62,6 +63,7 @@ pub fn Counter(
             )
         })
     };
+    let is_explained = RwSignal::new(false);
     let bar = |outcome: Outcome| {
         view! {
             <i
@@ -86,11 +88,24 @@ pub fn Counter(
                 {label!(keep_writing)}
             </button>
             <Show when=move || { is_on.get() || !ledger.read().periods.is_empty() || ledger.read().saved > 0 }>
-                <b class=tone>{move || total(&ledger.read(), verdict.get())}</b>
+                <button
+                    class=move || format!("bare total {}", tone())
+                    type="button"
+                    data-testid="counter-verdict"
+                    data-live-label
+                    hidden=move || total.read().is_empty()
+                    aria-expanded=move || is_explained.get().to_string()
+                    on:click=move |_| is_explained.update(|is_open| *is_open = !*is_open)
+                >
+                    {total}
+                </button>
                 <p class="seconds" aria-hidden="true">
                     {move || bars(&ledger.read()).into_iter().map(bar).collect_view()}
                 </p>
                 <p class="wait">{move || remark(&ledger.read(), browser::clock::wall_ms())}</p>
+                <p class="explained" data-testid="counter-details" hidden=move || !is_explained.get()>
+                    {move || is_explained.get().then(|| details(&ledger.read()))}
+                </p>
             </Show>
             <ActionMessage action />
         </div>

@@ -6,26 +6,38 @@ use tabraft::check::journal::Standing;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
+use crate::widgets::program::Later;
 use crate::widgets::save;
-use view_model::linearizability::sentence;
+use model::experiments::ledger::Ledger;
+use view_model::linearizability::{self, coverage, exclusions};
 use view_model::text::bidi::isolated;
 
 /// The verdict on this tab's operations, once there are any. It is about the present.
 #[component]
-pub fn Verdict(shown: Shown, verdict: RwSignal<Standing>) -> impl IntoView {
+pub fn Verdict(
+    shown: Shown,
+    verdict: RwSignal<Standing>,
+    ledger: RwSignal<Ledger>,
+) -> impl IntoView {
     let broken = move || verdict.with(|it| it.broken.is_some());
     view! {
-        <p
+        <details
             class="judged"
             class:bad=broken
             hidden=move || (shown.is_past() || verdict.with(|it| it.operations + it.left_out == 0)) && !broken()
             data-testid="verdict"
             data-claims=move || if broken() { "Broken" } else { "Linearizable" }
-            aria-live="polite"
-            title="This tab's puts, gets, deletes and compare-and-swaps"
         >
-            {move || isolated(&verdict.with(sentence))}
-        </p>
+            <summary data-testid="verdict-summary">
+                <span aria-live="polite">{move || isolated(&verdict.with(linearizability::verdict))}</span>
+            </summary>
+            <Later>
+                <p>
+                    {move || verdict.with(coverage)} " "
+                    <span data-testid="unchecked">{move || exclusions(&verdict.read(), ledger.read().saved > 0)}</span>
+                </p>
+            </Later>
+        </details>
     }
 }
 
