@@ -12,6 +12,7 @@ use model::settings::Behaviour;
 use view_model::navigation::control::Control;
 use view_model::navigation::open::Menu;
 use view_model::navigation::panel::Panel;
+use view_model::settings::labels;
 
 #[component]
 pub fn Entries(shown: Shown, shortcuts: Shortcuts, controls: Controls) -> impl IntoView {
@@ -37,17 +38,14 @@ pub fn Entries(shown: Shown, shortcuts: Shortcuts, controls: Controls) -> impl I
     };
     let behaviour = Memo::new(move |_| controls.editable.read().behaviour());
     let differs = Memo::new(move |_| !controls.differences.read().nodes.is_empty());
-    let remark = move || match behaviour.get() {
-        _ if differs.get() => " differ".to_owned(),
-        Some(behaviour) => format!(" {}", behaviour.name()),
-        None => " custom".to_owned(),
+    let claims = move || match behaviour.get() {
+        _ if differs.get() => "differ",
+        Some(behaviour) => behaviour.name(),
+        None => "custom",
     };
-    let words = move || match behaviour.get() {
-        None if !differs.get() => {
-            let base = controls.editable.read().closest_behaviour();
-            format!(" {}, changed", base.name())
-        }
-        _ => remark(),
+    let meaning = move || match differs.get() {
+        true => "The nodes' settings differ".to_owned(),
+        false => format!("Preset: {}", labels::preset(&controls.editable.read())),
     };
     // The past may have had other settings. A cluster's own are read with its members.
     let is_unusual = move || {
@@ -65,9 +63,15 @@ pub fn Entries(shown: Shown, shortcuts: Shortcuts, controls: Controls) -> impl I
                 .then(|| {
                     view! {
                         <PanelButton panel=Panel::Settings>
-                            <small class="pill" hidden=move || !is_unusual() data-claims=remark>
-                                {words}
-                            </small>
+                            <span
+                                class="unusual"
+                                role="img"
+                                hidden=move || !is_unusual()
+                                data-testid="settings-dot"
+                                data-claims=claims
+                                aria-label=meaning
+                                title=meaning
+                            ></span>
                         </PanelButton>
                     }
                 })}
