@@ -66,7 +66,7 @@ macro_rules! label {
         "Start"
     };
     (stop_time) => {
-        "Stop time"
+        "Stop time in a copy"
     };
     (time_out) => {
         "Time out"

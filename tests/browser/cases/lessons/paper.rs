@@ -1,6 +1,7 @@
 //! Homework with the paper's rules.
 
 use crate::header::Header;
+use crate::runs::copies::open_copy;
 use model::api::notice::Cause;
 use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
@@ -195,7 +196,7 @@ pub async fn differences_are_told(case: &Case) -> Result<()> {
     tab.claims("differences", "PreVote").await?;
     let (new, _) = tab.leader_other_than(&[old]).await?;
     tab.says(&format!("map-role-{new}"), "leader").await?;
-    tab.press("stop-time").await?;
+    let tab = open_copy(case, &tab).await?;
     tab.until("the('real-cluster') && document.querySelector('.wall')")
         .await?;
     let follower = 6 - old - new;
@@ -212,7 +213,7 @@ pub async fn timeout_after_new_members(case: &Case) -> Result<()> {
     tab.call("addNode", json!([])).await?;
     tab.healthy(4).await?;
     tab.says("map-role-4", "follower").await?;
-    tab.press("stop-time").await?;
+    let tab = open_copy(case, &tab).await?;
     tab.until("the('real-cluster')").await?;
     let follower = tab.healthy(4).await? % 3 + 1;
     order(&tab, follower, &format!("expire-{follower}")).await?;
@@ -221,7 +222,7 @@ pub async fn timeout_after_new_members(case: &Case) -> Result<()> {
         .map(drop)
 }
 
-/// *Stop time* keeps why each node doesn't run. The copies don't announce a restart.
+/// A copy keeps why each node doesn't run. The copies don't announce a restart.
 pub async fn copy_keeps_faults(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&revive=manual").await?;
     let faults = [
@@ -233,7 +234,7 @@ pub async fn copy_keeps_faults(case: &Case) -> Result<()> {
         tab.call(call, json!([id])).await?;
         tab.says(&format!("map-role-{id}"), word).await?;
     }
-    tab.press("stop-time").await?;
+    let tab = open_copy(case, &tab).await?;
     tab.until("the('real-cluster')").await?;
     for (id, _, word) in faults {
         tab.says(&format!("map-role-{id}"), word).await?;
@@ -251,7 +252,7 @@ pub async fn copy_keeps_faults(case: &Case) -> Result<()> {
         .map(drop)
 }
 
-/// All disks have an entry, but the leader has got no answer. So it isn't committed after *Stop time* either.
+/// All disks have an entry, but the leader has got no answer. So it isn't committed in a copy either.
 pub async fn copy_keeps_commit_index(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&rules=paper&tick_ms=200").await?;
     let index = tab.put("answered", "1").await?["index"].clone();
@@ -266,20 +267,20 @@ pub async fn copy_keeps_commit_index(case: &Case) -> Result<()> {
     }
     tab.press("put").await?;
     let committed = format!("commit={index}");
-    let logs_are_right = async || {
+    let logs_are_right = async |tab: &Tab| {
         for id in 1..=3 {
             tab.says(&format!("log-{id}"), "greeting").await?;
             tab.claims(&format!("log-{id}"), &committed).await?;
         }
         Result::<()>::Ok(())
     };
-    logs_are_right().await?;
+    logs_are_right(&tab).await?;
     tab.open_messages().await?;
     // The followers answer when they have stored the entry.
     tab.until("the('diagram-list').textContent.match(/“success” from node \\d to node \\d is lost/g)?.length >= 2").await?;
-    tab.press("stop-time").await?;
+    let tab = open_copy(case, &tab).await?;
     tab.until("the('real-cluster')").await?;
-    logs_are_right().await
+    logs_are_right(&tab).await
 }
 
 /// With production rules, a write survives a leader that never sent it. The page says why.

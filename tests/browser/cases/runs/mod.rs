@@ -1,5 +1,6 @@
 //! Saved runs, simulated ones, and those of other programs.
 
+pub mod copies;
 pub mod other_rafts;
 pub mod sharing;
 pub mod simulated;
@@ -21,6 +22,8 @@ pub const CASES: &[Entry] = &[
     // `experiments_run` includes these in Chromium.
     entry!(NONE of ALL, simulated::slow_experiments),
     entry!(CHROMIUM of ALL, simulated::stop_time).quick(),
+    entry!(CHROMIUM of ALL, copies::the_real_cluster_keeps_running),
+    entry!(CHROMIUM, copies::a_phone_asks_first),
     entry!(CHROMIUM, simulated::time_waits_for_the_page),
     entry!(CHROMIUM, simulated::copy_of_lost_disks),
     entry!(CHROMIUM of BOTH, sharing::saved_run),

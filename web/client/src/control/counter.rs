@@ -176,6 +176,10 @@ impl Counter {
         let Ok(connection) = self.peers.connected().await else {
             return;
         };
+        // The ledger would count a held write as the cluster's downtime.
+        if self.peers.held_writes.is_on() {
+            return;
+        }
         if self.ledger.borrow().is_stalled(wall_ms()) {
             self.peers.page.updates.publish(Update::Ledger);
         }

@@ -5,6 +5,7 @@
 //! - `peers`: the connection to the other tabs and the nodes, and what this tab knows of them
 //! - `local`: the nodes that this tab hosts; `deaths` and `revival`: restarts those that died
 //! - `ends`: records when nodes end; `recent`: passes the record to new tabs
+//! - `held_writes`: makes writes wait while the disks are copied
 //! - `backend`: where kinds of cluster differ
 //!
 //! `messages.rs` passes each message from a tab or a worker to its handle, and `store.rs` sends
@@ -17,6 +18,7 @@ mod deaths;
 pub mod disks;
 mod ends;
 pub mod endurance;
+pub(crate) mod held_writes;
 pub mod links;
 pub(crate) mod local;
 pub mod members;

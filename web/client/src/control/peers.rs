@@ -11,6 +11,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::backend::Backend;
 use super::ends::Epoch;
+use super::held_writes::HeldWrites;
 use crate::error::warn_if_failed;
 use crate::requests::Requests;
 use crate::state::PageState;
@@ -46,6 +47,7 @@ pub(crate) struct Peers {
     pub state: RefCell<ClusterState>,
     pub(super) epochs: RefCell<BTreeMap<u64, Epoch>>,
     pub(super) watched_tabs: RefCell<Vec<TabId>>,
+    pub(super) held_writes: HeldWrites,
     connection: OnceCell<Connection>,
     revival: OnceCell<RevivalListener>,
     on_record: OnceCell<RecordListener>,
@@ -74,6 +76,7 @@ impl Peers {
             state: RefCell::default(),
             epochs: RefCell::default(),
             watched_tabs: RefCell::default(),
+            held_writes: HeldWrites::default(),
             connection: OnceCell::new(),
             revival: OnceCell::new(),
             on_record: OnceCell::new(),
@@ -189,6 +192,9 @@ impl Peers {
         options: CallOptions,
     ) -> Result<Answer, ApiError> {
         let requests = self.connected().await?.requests;
+        if matches!(operation, Operation::Write(_)) {
+            self.held_writes.wait().await;
+        }
         let answer = requests.call(operation, options).await;
         answer.map_err(|error| {
             self.state()

@@ -156,6 +156,11 @@ pub fn membership_lock(cluster: &str) -> String {
     format!("tabraft:{cluster}:membership")
 }
 
+/// Held by a tab whose writes wait for a simulated copy. The copy steals it when it has read the disks.
+pub fn copying_lock(cluster: &str) -> String {
+    format!("tabraft:{cluster}:copying")
+}
+
 /// Shared by all open pages of the origin, for any cluster. A page that gets it exclusively is the
 /// first.
 pub const PAGES_LOCK: &str = "tabraft:pages";

@@ -12,6 +12,7 @@ pub mod spelling;
 mod table;
 #[cfg(test)]
 mod tests;
+pub mod uncopied;
 mod unknown;
 pub mod volatile;
 
@@ -24,6 +25,7 @@ use tabraft::sim::copies::VolatileState;
 pub use self::behaviour::Behaviour;
 pub use self::rules::{RULE_NAMES, SlowLinks};
 pub use self::table::{ALL, Setting, Values};
+use self::uncopied::Uncopied;
 use crate::LinkFault;
 use crate::api::status::NODES_MAX;
 use crate::experiments::set_up::SetUp;
@@ -107,6 +109,8 @@ pub struct Simulation {
     pub precandidates: Vec<u64>,
     /// What the copied nodes had only in memory.
     pub volatile: Vec<VolatileState>,
+    /// What the real cluster had, and the copy lacks.
+    pub uncopied: Vec<Uncopied>,
     /// The logs that it begins with instead.
     pub logs: Option<Logs>,
     /// The puzzle that it shows instead.
@@ -134,6 +138,7 @@ impl Default for Simulation {
             candidates: Vec::new(),
             precandidates: Vec::new(),
             volatile: Vec::new(),
+            uncopied: Vec::new(),
             logs: None,
             puzzle: None,
             story: None,
@@ -371,6 +376,7 @@ impl Settings {
             "candidates" => self.simulation.candidates = node_ids(value)?,
             "precandidates" => self.simulation.precandidates = node_ids(value)?,
             "volatile" => self.simulation.volatile = volatile::parse(value)?,
+            "uncopied" => self.simulation.uncopied = uncopied::parse(value)?,
             "logs" => self.simulation.logs = Some(value.parse().map_err(BadParameter::Logs)?),
             // The simulation checks these.
             "puzzle" => value
@@ -452,7 +458,7 @@ impl Engine {
 }
 
 /// The parameters that aren't settings of a cluster.
-const OF_THE_TAB: [&str; 30] = [
+const OF_THE_TAB: [&str; 31] = [
     "engine",
     "endpoints",
     "seed",
@@ -464,6 +470,7 @@ const OF_THE_TAB: [&str; 30] = [
     "candidates",
     "precandidates",
     "volatile",
+    "uncopied",
     "logs",
     "stopped",
     "down",

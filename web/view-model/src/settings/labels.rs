@@ -2,18 +2,23 @@
 
 use super::{Unit, form, format};
 use crate::text::figures::{count, grouped};
+use model::LinkFault;
 pub use model::settings::labels::label;
 use model::settings::labels::row;
-use model::settings::{Behaviour, Revive, Setting, Settings};
+use model::settings::uncopied::Uncopied;
+use model::settings::{Behaviour, Engine, Revive, Setting, Settings};
 
 /// Says what a setting does in a cluster with these settings and this many voters.
 pub fn explanation(setting: &Setting, settings: &Settings, voters: usize) -> String {
     match setting.name {
         "tick_ms" => format!(
-            "A follower that hears no leader for a random {} to {} ms starts an election. Heartbeats go out every {} ms.",
+            "A follower that hears no leader for a random {} to {} ms starts an election. Heartbeats go out every {} ms{}.",
             grouped(settings.timeout_ms()),
             grouped(2 * settings.timeout_ms()),
-            grouped(settings.tick_ms)
+            grouped(settings.tick_ms),
+            idle_heartbeat_ms(settings)
+                .map(|ms| format!(", or every {ms} ms while the cluster is idle"))
+                .unwrap_or_default()
         ),
         "revive" if settings.revives(voters) => {
             "A tab restarts a crashed node at once, from its disk.".to_owned()
@@ -25,6 +30,30 @@ pub fn explanation(setting: &Setting, settings: &Settings, voters: usize) -> Str
         "revive" => "A crashed node stays down until you restart it.".to_owned(),
         _ => row(setting).1.to_owned(),
     }
+}
+
+/// The time between two heartbeats of an idle leader, if it sends fewer than a busy one.
+fn idle_heartbeat_ms(settings: &Settings) -> Option<u64> {
+    let may_idle = !settings.is_paper
+        && settings.engine != Engine::Simulated
+        && settings.all_links == LinkFault::default()
+        && (50..=100).contains(&settings.tick_ms);
+    may_idle.then(|| 200 - 200 % settings.tick_ms)
+}
+
+/// Says what a simulated copy lacks. No copy has the messages that were in flight.
+pub fn uncopied(all: &[Uncopied]) -> String {
+    let words = |what: &Uncopied| match what {
+        Uncopied::Succession => "instant failover",
+        Uncopied::Salvage => "reading a crashed leader's disk",
+        Uncopied::Revival => "automatic restarts",
+        Uncopied::Archive => "the archive",
+        Uncopied::LinkFaults => "the slow or unreliable links",
+        Uncopied::DiskFaults => "the disk faults",
+    };
+    let others = Vec::from_iter(all.iter().map(words)).join(", ");
+    let and = if all.is_empty() { "" } else { " and " };
+    format!("Not copied: {others}{and}messages in flight.")
 }
 
 /// The label of a value in a list. `choice` is the value as in the URL.
@@ -96,6 +125,28 @@ mod tests {
     use super::*;
     use model::settings::ALL;
     use model::settings::address::Address;
+    use tabraft::node::ticker::{Awaited, Ticker};
+
+    #[test]
+    fn the_heartbeats_of_an_idle_leader_are_those_of_its_ticker() {
+        for tick_ms in 10..=300 {
+            let (mut ticker, mut now_ms, mut wait_ms) = (Ticker::new(0.0, tick_ms), 0.0, 0);
+            for _ in 0..100 {
+                wait_ms = ticker.plan(now_ms, Awaited::OwnHeartbeat);
+                now_ms += f64::from(wait_ms);
+                ticker.on_timer(now_ms);
+            }
+            let settings = Settings {
+                tick_ms: tick_ms.into(),
+                ..Settings::default()
+            };
+            let said_ms = idle_heartbeat_ms(&settings).unwrap_or(settings.tick_ms);
+            assert_eq!(said_ms, u64::from(wait_ms));
+        }
+        for query in ["?rules=paper&tick_ms=50", "?engine=sim", "?link_delay_ms=5"] {
+            assert_eq!(idle_heartbeat_ms(&Address::read(query).settings().0), None);
+        }
+    }
 
     #[test]
     fn each_setting_has_a_label_and_the_manual_gives_it() {

@@ -3,10 +3,11 @@
 
 use tabraft::wal::Tables;
 
+use crate::control::held_writes;
 use crate::page::address;
 use model::protocol::simulated::CopiedDisk;
 use model::settings::SLOW;
-use model::settings::{Settings, volatile};
+use model::settings::{Settings, uncopied, volatile};
 use model::{ApiError, Code, FaultyLink, NodeStatus, Role, State, Status};
 use storage::disk::reader::read_tables;
 use storage::registry::record;
@@ -65,6 +66,7 @@ pub fn stopped_copy_link(
         ("volatile", volatile::format(&status.nodes)),
         ("paused", ids(&|node| node.state == State::Paused)),
         ("cut", Vec::from_iter(cut).join(",")),
+        ("uncopied", uncopied::format(settings, status, links)),
         ("question", settings.question.clone()),
         ("answer", settings.answer.clone()),
         ("copy", settings.cluster.clone()),
@@ -80,6 +82,12 @@ pub fn stopped_copy_link(
 /// `NO_SUCH_CLUSTER`; `TOO_LARGE`; `UNREADABLE_CLUSTER`; `TIMEOUT` if the disks change all the time; those of the
 /// storage.
 pub async fn disks_of(cluster: &str) -> Result<Vec<CopiedDisk>, ApiError> {
+    let disks = read_until_unchanged(cluster).await;
+    held_writes::release(cluster).await;
+    disks
+}
+
+async fn read_until_unchanged(cluster: &str) -> Result<Vec<CopiedDisk>, ApiError> {
     let mut before = read(cluster).await?;
     for _ in 0..READINGS_MAX {
         let now = read(cluster).await?;

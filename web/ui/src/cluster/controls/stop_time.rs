@@ -1,11 +1,19 @@
 //! The link to a simulated copy of the cluster, whose time stands still.
-//! It usually opens in this tab. A real cluster keeps its data, and *Back* starts its nodes again.
+//! It opens in a new tab, so that the real cluster keeps running. Where that can't work, the visitor is asked first.
 
+use leptos::html;
 use leptos::prelude::*;
+use leptos::web_sys::MouseEvent;
 use model::label;
 
 use super::Controls;
+use super::question::Question;
+use crate::widgets::focus::focus;
+use crate::widgets::input::is_touch_screen;
+use crate::widgets::size::is_phone;
+use browser::frame;
 use client::kinds::simulated::stopped_copy_link;
+use client::page::address;
 
 #[component]
 pub fn StopTime(controls: Controls) -> impl IntoView {
@@ -21,34 +29,63 @@ pub fn StopTime(controls: Controls) -> impl IntoView {
     // Statuses change many times per second, so the address is made only when somebody reaches for it.
     let href = RwSignal::new(Some("?engine=sim".to_owned()));
     let update = move || href.set(untrack(link));
-    // If this tab's nodes ended, the others would go on without them before their disks are copied.
-    let needs_new_tab = Memo::new(move |_| {
-        let status = controls.live.status.read();
-        let has = |here| {
-            status
-                .nodes
-                .iter()
-                .any(|node| node.is_hosted() && node.here == here)
-        };
-        has(true) && has(false)
-    });
-    let title = move || match needs_new_tab.get() {
-        true => "Opens a simulated copy in a new tab, to go step by step",
-        false => "Opens a simulated copy, to go step by step",
+    let anchor = NodeRef::<html::A>::new();
+    let is_asking = RwSignal::new(false);
+    let press = move |event: MouseEvent| {
+        if replaces_page(controls) {
+            event.prevent_default();
+            return is_asking.update(|is_asking| *is_asking = !*is_asking);
+        }
+        if let (Some(anchor), Some(link)) = (anchor.get_untracked(), untrack(link)) {
+            anchor.set_href(&link);
+        }
+        if let Ok(control) = controls.client.cluster().control() {
+            control.hold_writes_for_copy();
+        }
     };
+    let answer = Callback::new(move |is_confirmed: bool| {
+        is_asking.set(false);
+        match untrack(link).filter(|_| is_confirmed) {
+            Some(link) => address::open(&link),
+            None => focus(anchor.get_untracked().as_ref()),
+        }
+    });
     view! {
         <a
             class="button leaves stop-time"
             data-testid="stop-time"
+            data-opens-tab
             href=href
+            node_ref=anchor
             on:pointerdown=move |_| update()
             on:focus=move |_| update()
-            on:click:target=move |event| event.target().set_href(&untrack(link).unwrap_or_default())
-            target=move || needs_new_tab.get().then_some("_blank")
+            on:click=press
+            target="_blank"
             rel="noopener"
-            title=title
+            title="Opens a simulated copy of this cluster, in which you go step by step"
         >
             {label!(stop_time)}
         </a>
+        <Show when=move || is_asking.get()>
+            <Question
+                text="The copy replaces this page. The real nodes that run here will stop, and their recording will be lost. They keep their data."
+                verb="Open the copy"
+                hook="stop-time"
+                answer
+            />
+        </Show>
     }
+}
+
+/// Whether the copy has to open in this tab. A phone freezes the tabs in its background, and a frame may not be allowed
+/// to open any.
+fn replaces_page(controls: Controls) -> bool {
+    // A new tab wouldn't find the disks.
+    if frame::own_address_if_apart().is_some() {
+        return true;
+    }
+    // If this tab's nodes ended, the others would go on without them before their disks are copied.
+    let status = controls.live.status.read_untracked();
+    let has_nodes_elsewhere = (status.nodes.iter()).any(|node| node.is_hosted() && !node.here);
+    (frame::is_framed() || is_phone() || is_touch_screen()) && !has_nodes_elsewhere
 }

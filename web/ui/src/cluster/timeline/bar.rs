@@ -107,6 +107,10 @@ let is_crowded = ends.iter().filter(|other| (other.left - it.left).abs() < CROSS
             {children()}
             <Transport player client virtual_time picture />
             <div class="track lane">
+                <span class="label" data-testid="time-label">
+                    "Who led when"
+                    <span>". Drag to look back."</span>
+                </span>
                 <Later or=is_past>{leaders}{ends}<Scrub player picture summary /></Later>
             </div>
             <p data-testid="past-moment" title=moment>

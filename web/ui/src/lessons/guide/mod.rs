@@ -1,5 +1,6 @@
 //! The guide beside the lab: a [`welcome`], or the open [`lesson`]. The narrator takes their place during a replay.
 
+mod copy_note;
 pub mod leave;
 mod lesson;
 mod obstacle;
@@ -13,6 +14,7 @@ mod welcome;
 
 use leptos::prelude::*;
 
+use self::copy_note::CopyNote;
 use self::lesson::Lesson;
 use self::simulated::Simulated;
 use crate::cluster::controls::Controls;
@@ -127,6 +129,7 @@ pub fn Guide(
             }
         })
     };
+    let simulation = client.cluster().page.settings().simulation;
     let is_silent = Memo::new(move |_| player.shown.scene().is_some());
     view! {
         <aside
@@ -137,6 +140,7 @@ pub fn Guide(
             data-experiment=guide.experiment
             class:silent=is_silent
         >
+            {(!simulation.copy.is_empty()).then(|| view! { <CopyNote controls shown=player.shown simulation /> })}
             <CutShort />
             {unknown}
             {children()}

@@ -104,7 +104,6 @@ pub fn Welcome(
         }
     };
     let has_started_over = shown.capabilities.time && is_reload();
-    let copied = Some(settings.simulation.copy).filter(|name| !name.is_empty());
     view! {
         <div class="welcome" class:brief=move || !is_exercise() && !shown.capabilities.time>
             <div class="page" tabindex=move || (is_exercise() || hint.read().is_some()).then_some("0")>
@@ -161,19 +160,6 @@ pub fn Welcome(
                         <Remarks shown marked />
                     </Later>
                 </div>
-                {copied
-                    .map(|name| {
-                        view! {
-                            <p class="hint">
-                                <span hidden=move || {
-                                    !shown.simulation(|moment| moment.is_copy)
-                                }>"This is a copy. Your real cluster keeps its data. "</span>
-                                <a class="real-cluster" data-testid="real-cluster" href=format!("?cluster={name}")>
-                                    "Back to the real cluster"
-                                </a>
-                            </p>
-                        }
-                    })}
             </div>
             <Show when=move || (is_exercise() || shown.capabilities.time) && !shown.viewing.get()>
                 <div class="exercise">

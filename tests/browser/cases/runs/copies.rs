@@ -1,0 +1,85 @@
+//! What *Stop time in a copy* does to the real cluster.
+
+use tabraft_browser_tests::prelude::*;
+
+/// Presses the button, and returns the new tab with the copy.
+pub async fn open_copy(case: &Case, tab: &Tab) -> Result<Tab> {
+    let before = case.browser.windows().await?;
+    tab.press("stop-time").await?;
+    case.opened_tab(&before).await
+}
+
+pub async fn the_real_cluster_keeps_running(case: &Case) -> Result<()> {
+    // With long ticks, a busy machine causes no election.
+    let tab = case.open_healthy(3, "&tick_ms=200").await?;
+    let follower = tab.status().await?.followers()[0];
+    tab.call("crash", json!([follower])).await?;
+    tab.call("start", json!([follower])).await?;
+    let leader = tab.healthy(3).await?;
+    tab.call("link", json!([leader, follower, { "delayMs": 20 }]))
+        .await?;
+    tab.put("early", "1").await?;
+    tab.agreement(3).await?;
+    let has_crash = "the('time').querySelector('.ended')";
+    tab.until(has_crash).await?;
+    let before = tab.status().await?;
+    let write_after_click = "addEventListener('click', () => setTimeout(async () => {
+        const began = performance.now();
+        await tabraft.put('late', '1');
+        window.waitedMs = performance.now() - began;
+    }), { once: true })";
+    tab.execute(write_after_click).await?;
+
+    let copy = open_copy(case, &tab).await?;
+    copy.claims("copy-note", "[Succession, Salvage, LinkFaults]")
+        .await?;
+    copy.says("copy-note", "Ordinary servers").await?;
+    copy.says(&format!("map-role-{leader}"), "leader").await?;
+    copy.picture("copy").await?;
+    copy.call("time", json!([{ "plays": true, "speed": 4 }]))
+        .await?;
+    copy.ensure_value("early", "1").await?;
+    copy.ensure_absent("late").await?;
+    copy.call("crash", json!([leader])).await?;
+    copy.leader_other_than(&[leader]).await?;
+    copy.until(
+        "the('guide').firstElementChild === the('copy-note') && the('copy-note').offsetHeight",
+    )
+    .await?;
+
+    // The copy has ended the wait, and not its time limit of 10 s.
+    tab.until("window.waitedMs < 9900").await?;
+    tab.ensure_value("late", "1").await?;
+    let after = tab.status().await?;
+    ensure!(
+        (after.leader, after.term) == (before.leader, before.term),
+        "{after}"
+    );
+    tab.until(has_crash).await
+}
+
+pub async fn a_phone_asks_first(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.with_fingers().await?;
+    tab.on_screen(Screen::new(390, 664, false)).await?;
+    tab.put("early", "1").await?;
+    let tabs = case.browser.windows().await?.len();
+    tab.press("stop-time").await?;
+    tab.until_focused("keep-stop-time").await?;
+    tab.picture("copy-question").await?;
+    tab.press("keep-stop-time").await?;
+    tab.until_focused("stop-time").await?;
+    tab.put("early", "2").await?;
+    tab.agreement(3).await?;
+
+    tab.press("stop-time").await?;
+    tab.press("confirm-stop-time").await?;
+    tab.until("the('copy-note')?.offsetHeight").await?;
+    tab.says("log-1", "early = 2").await?;
+    tab.picture("copy-phone").await?;
+    ensure!(case.browser.windows().await?.len() == tabs);
+    tab.press("real-cluster").await?;
+    tab.until("the('stop-time')").await?;
+    tab.ready().await?;
+    tab.ensure_value("early", "2").await
+}
