@@ -14,6 +14,7 @@ pub mod map;
 pub mod monkey;
 pub mod navigation;
 pub mod network_split;
+pub mod next_steps;
 pub mod node_menu;
 pub mod page_states;
 pub mod replica_differences;
@@ -53,6 +54,10 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, diagram::a_new_tab_shows_what_was_before),
     entry!(CHROMIUM of ALL, diagram::diagram_of_a_simulation),
     entry!(CHROMIUM, same_moment::replay_only_if_wanted),
+    entry!(CHROMIUM, next_steps::an_old_leader_offers_a_write),
+    entry!(CHROMIUM, next_steps::corrupting_a_snapshot_is_predicted),
+    entry!(CHROMIUM, next_steps::fields_and_time_have_labels),
+    entry!(CHROMIUM, next_steps::a_dot_marks_changed_settings),
     entry!(CHROMIUM, cards::data_on_the_cards),
     entry!(CHROMIUM, cards::cards_open_the_inside),
     entry!(CHROMIUM, cards::a_damaged_log_is_not_drawn),

@@ -37,26 +37,27 @@ pub fn KeyField(shown: Shown, key: RwSignal<String>, example: Example) -> impl I
         true
     });
     view! {
-        <input
-            class="data"
-            data-testid=Control::KeyField.test_id()
-            aria-label="Key"
-            placeholder="key"
-            bind:value=key
-            data-unchosen=is_unchosen
-            on:beforeinput=move |_| is_unchosen.set(false)
-            on:blur=move |_| is_unchosen.set(false)
-            on:focus=move |_| example.enter()
-            on:keydown:target=move |event| example.finish_click(|| event.target().select())
-            on:click:target=move |event| {
-                let field = event.target();
-                is_unchosen.set(false);
-                example.click(&field.value(), move || field.select());
-            }
-            node_ref=key_field
-            spellcheck="false"
-            autocapitalize="off"
-        />
+        <label class="field">
+            <span>"Key"</span>
+            <input
+                class="data"
+                data-testid=Control::KeyField.test_id()
+                bind:value=key
+                data-unchosen=is_unchosen
+                on:beforeinput=move |_| is_unchosen.set(false)
+                on:blur=move |_| is_unchosen.set(false)
+                on:focus=move |_| example.enter()
+                on:keydown:target=move |event| example.finish_click(|| event.target().select())
+                on:click:target=move |event| {
+                    let field = event.target();
+                    is_unchosen.set(false);
+                    example.click(&field.value(), move || field.select());
+                }
+                node_ref=key_field
+                spellcheck="false"
+                autocapitalize="off"
+            />
+        </label>
     }
 }
 
@@ -73,26 +74,27 @@ pub fn ValueField(
         value.update(|value| *value = edited(value, &field.value(), cursor));
     };
     view! {
-        <textarea
-            class="data"
-            rows="1"
-            data-testid="value"
-            aria-label="Value"
-            placeholder="value"
-            node_ref=field
-            title="Shift+Enter: new line"
-            prop:value=move || field_text(&value.read())
-            on:keydown=submit_by_enter
-            on:keydown:target=move |event| example.finish_click(|| event.target().select())
-            on:focus=move |_| example.enter()
-            on:input:target=move |event| on_input(event.target())
-            on:click:target=move |event| {
-                let field = event.target();
-                example.click(&field.value(), move || field.select());
-            }
-            spellcheck="false"
-            autocapitalize="off"
-        ></textarea>
+        <label class="field">
+            <span>"Value"</span>
+            <textarea
+                class="data"
+                rows="1"
+                data-testid="value"
+                node_ref=field
+                title="Shift+Enter: new line"
+                prop:value=move || field_text(&value.read())
+                on:keydown=submit_by_enter
+                on:keydown:target=move |event| example.finish_click(|| event.target().select())
+                on:focus=move |_| example.enter()
+                on:input:target=move |event| on_input(event.target())
+                on:click:target=move |event| {
+                    let field = event.target();
+                    example.click(&field.value(), move || field.select());
+                }
+                spellcheck="false"
+                autocapitalize="off"
+            ></textarea>
+        </label>
     }
 }
 
