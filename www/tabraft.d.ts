@@ -301,7 +301,7 @@ declare namespace Tabraft {
     seen?(lab: Lab, status: Status): Awaitable<string | Nothing>; wait?(lab: Lab, status: Status): string | Nothing;
     broken?(lab: Lab, status: Status): Awaitable<string | Nothing>; title?: string; predict?: string; terms?: string[];
     why?: string | ((lab: Lab) => string); at?: string | ((lab: Lab, status: Status) => string);
-    entry?(lab: Lab): number; button?: string; goesOn?: boolean; stoppable?: boolean; needs?: Need[]; notice?(lab: Lab): Awaitable<string>;
+    entry?(lab: Lab): number; button?: string; goesOn?: boolean; replay?: boolean; stoppable?: boolean; needs?: Need[]; notice?(lab: Lab): Awaitable<string>;
   };
   type Notify = (warning: string) => void;
   type Need = (lab: Lab, status: Status) => Awaitable<Lack | Nothing>;
@@ -330,7 +330,7 @@ declare namespace Tabraft {
   type Listed = {
     id: string; title: string; about: string; link: string; lesson: string; basic: boolean; elsewhere: boolean; portable: boolean; scripted: boolean;
     labels: string[]; stoppable: boolean; isLesson: boolean;
-    steps: { taker: "person" | "page" | "nobody"; words: string; title: string; predict: string; terms: string[]; button: string }[];
+    steps: { taker: "person" | "page" | "nobody"; words: string; title: string; predict: string; terms: string[]; replay: boolean; button: string }[];
   };
   type Awaitable<T> = T | Promise<T>;
   type Nothing = undefined | null | false;

@@ -271,14 +271,12 @@ async fn first_visits(page: &Path, scratch: PathBuf) -> Result<Vec<PathBuf>> {
     for n in 0..FIRST_VISITS {
         let server = Server::start(page, MOUNT).await?;
         tab.go_to(&server.page("")).await?;
-        tab.allow_replays().await?;
         tab.press_put().await?;
         tokio::time::sleep(IDLE).await;
         counts.push(save_counts(&tab, &scratch, n).await?);
     }
     let server = Server::start(page, MOUNT).await?;
     tab.go_to(&server.page("")).await?;
-    tab.allow_replays().await?;
     let window = tab.press_for_window("side-by-side").await?;
     // *Keep writing* begins when the node has moved.
     window.claims("counter", "NoneLost").await?;

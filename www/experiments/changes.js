@@ -119,7 +119,7 @@ export const waiting = () => {
   return note?.turn === offered || note?.isHidden ? note?.progress?.id : undefined;
 };
 
-/** Sends the event if `waiting` or `ongoing` has changed. A replay waits for the end of an ongoing experiment. */
+/** Sends the event if `waiting` or `ongoing` has changed. */
 const announceWaiting = () => {
   const ids = JSON.stringify([waiting(), ongoing()]);
   if (announced === ids) return;

@@ -80,6 +80,7 @@ export const firstElection = {
       at: (_, status) => buttons(...(runningOf(status).length < status.quorum ? ["start", idleOf(status)] : ["map-node", runningOf(status)])),
       why: "Enough nodes ran to give a candidate a majority. Each node votes once per term, so no other could win that term.",
       terms: ["candidate", "term"],
+      replay: true,
       act: async (lab) => {
         const status = await lab.status();
         await startAll(idleOf(status).slice(0, Math.max(0, status.quorum - runningOf(status).length)));
@@ -160,6 +161,7 @@ export const leaderCrash = {
         ask: "Click the leader, then press Crash. The page then tries a write.",
         why: "A follower got no heartbeat within its election timeout, and started an election. The write waited for the new leader.",
         terms: ["heartbeat", "election timeout"],
+        replay: true,
       },
       async (lab) => {
         lab.took = await lab.writes("experiment/after");

@@ -50,6 +50,8 @@
 //                            answer: "Yes." or "No."
 //                  why       explains what happened: a sentence or two, or a function of `lab` that returns them
 //                  entry     a function of `lab` that returns the index to mark in the logs when the step is done
+//                  replay    true if the step is about its replay, which then gets a large button. Every step offers to
+//                            replay the write of its `entry`, or else an election that was won during the step
 //                  button    a label, if the person takes the step with the guide's main button: "Open a tab". Each
 //                            press calls `act` at once, as browsers demand for opening a tab
 //                  goesOn    true if the next step follows without a pause

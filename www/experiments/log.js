@@ -22,6 +22,7 @@ export const aWrite = {
       entry: ({ index }) => index,
       why: "The leader gives each write a place in its log, so that all nodes apply the writes in the same order.",
       terms: ["log"],
+      replay: true,
       before: async (lab) => {
         lab.from = await logEnd(lab);
       },

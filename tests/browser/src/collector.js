@@ -45,11 +45,6 @@
       channels.add(name);
     }
   };
-  // A replay shows the past from a moment that no test can know. So replays are off until a test asks for them.
-  const { getItem } = Storage.prototype;
-  Storage.prototype.getItem = function (key) {
-    return key === "tabraft.replays" && !harness.replays ? "off" : getItem.call(this, key);
-  };
   // A test clicks sooner after a change than a person could. So the page must take each click as meant, unless the test
   // has called `Tab::click_like_a_person`. This listener runs before the page's own.
   addEventListener("click", (event) => event.isTrusted && !harness.isPerson && dispatchEvent(new Event("tabraftaim")), true);

@@ -362,11 +362,6 @@ impl Tab {
         self.shows_write().await
     }
 
-    /// Lets the page open replays by itself, as it does for visitors.
-    pub async fn allow_replays(&self) -> Result<()> {
-        self.execute("harness.replays = true").await.map(drop)
-    }
-
     /// Waits until a JavaScript expression is true. In it, `the(id)` is the element with this test id.
     pub async fn until(&self, expression: &str) -> Result<()> {
         let look = format!(

@@ -84,6 +84,8 @@ pub struct Step {
     pub predict: String,
     /// The label of a button that takes the step. May be empty.
     pub button: String,
+    /// Whether the replay of its write or election is what the step teaches.
+    pub replay: bool,
     /// The terms that matter in this step.
     pub terms: Vec<String>,
 }

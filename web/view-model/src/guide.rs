@@ -1,6 +1,9 @@
 //! How far the run of an experiment has come.
 
+use crate::history::History;
 use crate::navigation::control::Control;
+use crate::navigation::page::Subject;
+use model::Role;
 
 /// The progress of a run.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -67,6 +70,28 @@ impl Progress {
         let last = self.done.len().saturating_sub(1);
         self.now.as_ref().map_or(last, |now| now.step)
     }
+
+    /// What a completed step offers to replay: the write of its entry, or else its last election. Either must have happened
+    /// during the step, and be in the recording. The run began at `began_ms`.
+    pub fn replay_of(&self, step: usize, began_ms: f64, history: &History) -> Option<Subject> {
+        let done = self.done.get(step)?;
+        let before = self.done[..step].last();
+        let from_ms = before.map_or(began_ms, |before| before.at_ms);
+        let write = done
+            .entry
+            .map(|index| Subject::WriteBefore(index, done.at_ms))
+            .filter(|write| {
+                let scenes = write.scenes(history);
+                scenes.first().is_some_and(|first| first.at_ms > from_ms)
+            });
+        write.or_else(|| {
+            let newest_first = history.points.until(done.at_ms);
+            let mut during = newest_first.take_while(|point| point.at_ms > from_ms);
+            let victory = during.find(|point| point.became(Role::Leader).is_some())?;
+            Some(Subject::ElectionWonAt(victory.at_ms))
+                .filter(|election| !election.scenes(history).is_empty())
+        })
+    }
 }
 
 /// Sums up whether each result of an experiment holds.
@@ -119,6 +144,39 @@ mod tests {
             .entry()
         };
         assert_eq!(["log-2 entry-5", "entry-close"].map(entry), [Some(5), None]);
+    }
+
+    #[test]
+    fn a_step_offers_only_the_write_or_the_election_that_happened_during_it() {
+        let mut script = crate::replay::tests::Script::new();
+        let mut progress = Progress::default();
+        let mut complete = |at_ms, entry| {
+            let done = Done {
+                entry,
+                at_ms,
+                ..Done::default()
+            };
+            progress.done.push(done);
+            at_ms
+        };
+        let began_ms = script.now_ms;
+        script.write(5);
+        let written_ms = complete(script.now_ms, Some(5));
+        // This step only looks at the entry.
+        complete(script.now_ms, Some(5));
+        script.elect(3);
+        let won_ms = complete(script.now_ms, Some(5));
+        // The recording moves on, so that only a search from the first step's moment finds its write.
+        for _ in 0..3_000 {
+            script.add(2, model::recording::point::What::Stored, |_| {});
+        }
+        complete(script.now_ms, None);
+        let offers =
+            [0, 1, 2, 3, 4].map(|step| progress.replay_of(step, began_ms, &script.history));
+        let write = Subject::WriteBefore(5, written_ms);
+        let election = Subject::ElectionWonAt(won_ms);
+        assert_eq!(offers, [Some(write), None, Some(election), None, None]);
+        assert_eq!(progress.replay_of(0, began_ms, &History::default()), None);
     }
 
     #[test]

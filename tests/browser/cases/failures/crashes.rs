@@ -282,7 +282,6 @@ pub async fn failover_waits_for_a_majority(case: &Case) -> Result<()> {
     let tab = case
         .open_healthy(3, "&succession=off&salvage=off&revive=manual")
         .await?;
-    tab.allow_replays().await?;
     let status = tab.status().await?;
     let follower = status.followers()[0];
     tab.call_each("crash", [follower, status.leader]).await?;

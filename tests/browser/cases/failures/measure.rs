@@ -34,6 +34,25 @@ async fn measure(tab: &Tab, who: &str, fault: &str) -> Result<Value> {
     anyhow::bail!("the machine is too busy to measure")
 }
 
+/// The panel keeps its results meanwhile, and with them the selected trial.
+pub async fn a_replay_returns_to_its_trial(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    measure(&tab, "leader", "crash").await?;
+    tab.press("open-measure").await?;
+    for leave in ["replay-skip", "live"] {
+        tab.press("trial-replay").await?;
+        tab.until(
+            "document.activeElement === the('replay-next') && !the('trial').checkVisibility()",
+        )
+        .await?;
+        tab.press(leave).await?;
+        tab.until("document.activeElement === the('trial-replay')")
+            .await?;
+        tab.shows_past(false).await?;
+    }
+    Ok(())
+}
+
 pub async fn each_fault_is_measured(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     tab.put("measure", "mine").await?;
@@ -153,7 +172,6 @@ pub async fn from_a_failover_to_its_rows(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     let (leader, settings) = (tab.healthy(3).await?, tab.settings().await?);
     tab.shows_leader(leader).await?;
-    tab.allow_replays().await?;
     tab.press(&format!("crash-{leader}")).await?;
     tab.claims("failover", "Crashed").await?;
     tab.shows_past(false).await?;

@@ -35,7 +35,6 @@ pub async fn first_write_without_the_rest(case: &Case) -> Result<()> {
         let server = Server::start(&dist(), MOUNT).await?;
         serve(&server, true);
         tab.go_to(&server.page("")).await?;
-        tab.allow_replays().await?;
         tab.press_put().await?;
         waited += waits(&tab).await?;
     }

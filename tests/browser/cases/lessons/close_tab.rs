@@ -89,7 +89,6 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
 
     // The replay is also offered on a slow machine, and stays open.
     tab.execute(SLOW_AFTER_CLICK).await?;
-    tab.allow_replays().await?;
     tab.press(&format!("close-tab-{old}")).await?;
     tab.until("the('step-2').matches('.done')").await?;
     tab.execute("await slowFrame()").await?;
@@ -120,7 +119,7 @@ pub async fn close_the_leaders_tab(case: &Case) -> Result<()> {
     );
 
     // An underlined word opens its definition.
-    tab.execute("harness.replays = false; document.querySelector('.why .defined').click()")
+    tab.execute("document.querySelector('.why .defined').click()")
         .await?;
     tab.shows("lesson/definition", "a definition", |it| !it.is_empty())
         .await?;
@@ -170,7 +169,6 @@ pub async fn tour_takes_at_most_ten_presses(case: &Case) -> Result<()> {
     let mut tab = case.open("main", "").await?;
     tab.healthy(3).await?;
     tab.put("greeting", "mine").await?;
-    tab.allow_replays().await?;
     let mut presses = 0;
     let mut press = async |tab: &Tab, button: &str| {
         presses += 1;
@@ -191,7 +189,6 @@ pub async fn tour_takes_at_most_ten_presses(case: &Case) -> Result<()> {
         let before = case.browser.windows().await?;
         press(&tab, "next-it").await?;
         tab = case.opened_tab(&before).await?;
-        tab.allow_replays().await?;
     }
     tab.until(ASKS_TO_CLOSE).await?;
     let leader = tab.status().await?.leader;

@@ -18,7 +18,7 @@ const PRESS: &str = "
     if (the('guess-verdict')) localStorage.verdict = the('guess-verdict').dataset.claims;
     document.querySelector('.story-row input:enabled')?.click();
     the('guess-true')?.click();
-    ['story-answer-1', 'story-next', 'replay-skip', 'let-me', 'next-it', 'help-it'].map(free).find(Boolean)?.click();
+    ['story-answer-1', 'story-next', 'let-me', 'next-it', 'help-it'].map(free).find(Boolean)?.click();
     return the('lesson')?.innerText || 'reading'";
 
 fn lessons(list: &str) -> Result<Vec<String>> {
@@ -239,7 +239,6 @@ pub async fn replay_in_a_late_tab(case: &Case) -> Result<()> {
         .context("it has no node")?
         .id;
     last.call("transferLeader", json!([own])).await?;
-    first.allow_replays().await?;
     first
         .execute("Object.defineProperty(document, 'hidden', { value: true, configurable: true })")
         .await?;

@@ -329,7 +329,7 @@ impl Monkey<'_> {
     /// Calls a function of `monkey.js` in the front tab. The page may close, reload or cover that tab at any time.
     async fn ask<T: DeserializeOwned>(&mut self, function: &str, args: Value) -> Result<T> {
         let script = format!(
-            "{EYES} harness.replays = true; await tabraft.ready;
+            "{EYES} await tabraft.ready;
             if (document.hidden) throw new Error('The front tab is hidden.');
             return monkey.{function}(args)"
         );

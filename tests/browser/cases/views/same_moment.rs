@@ -5,6 +5,8 @@ use serde::Deserialize;
 use tabraft_browser_tests::prelude::*;
 use view_model::summary::Claim;
 
+use crate::lessons::guided;
+
 /// What the panels say about one node.
 #[derive(Debug, Deserialize)]
 struct Said {
@@ -38,7 +40,6 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
     // With long ticks, a busy machine causes no other election.
     let tab = case.open_healthy(3, "&revive=manual&tick_ms=200").await?;
     let leader = tab.healthy(3).await?;
-    tab.allow_replays().await?;
     tab.open_messages().await?;
     agree(&tab, "at first").await?;
     tab.press("put").await?;
@@ -94,8 +95,7 @@ pub async fn panels_agree(case: &Case) -> Result<()> {
     Ok(())
 }
 
-/// Both followers of a simulated cluster time out at once, so that the vote is split. In the replay, all panels agree, and the
-/// guide holds back what its step has shown.
+/// Both followers of a simulated cluster time out at once, so that the vote is split. In the step's replay, all panels agree.
 pub async fn panels_agree_on_a_split_vote(case: &Case) -> Result<()> {
     let tab = case
         .open(
@@ -105,7 +105,6 @@ pub async fn panels_agree_on_a_split_vote(case: &Case) -> Result<()> {
         .await?;
     let leader = tab.healthy(3).await?;
     tab.agreement(3).await?;
-    tab.allow_replays().await?;
     tab.open_messages().await?;
     let add = "const [leader, followers] = args;
         const split = async (lab) => {
@@ -120,7 +119,8 @@ pub async fn panels_agree_on_a_split_vote(case: &Case) -> Result<()> {
         };
         tabraftExperiments.add({ id: 'mine', title: 'Mine', about: '', nodes: 3, steps: [{ look: split }], outcome: () => [] })";
     tab.run(add, json!([leader, others(leader, 3)])).await?;
-    crate::lessons::guided::begin(&tab, "mine").await?;
+    guided::begin(&tab, "mine").await?;
+    tab.press("step-replay").await?;
     let scenes = scenes(&tab).await?;
     ensure!(
         scenes.iter().any(|it| has_claim(it, "SplitVote")),
@@ -129,20 +129,17 @@ pub async fn panels_agree_on_a_split_vote(case: &Case) -> Result<()> {
     tab.says("guide-now", "my-answer").await.map(drop)
 }
 
-/// Only an experiment replays a write unasked, and not to a person who has gone on, or who has switched that off.
-pub async fn replay_only_if_wanted(case: &Case) -> Result<()> {
-    // The button offers the replay at the moment at which it would begin.
-    let only_offered = async |tab: &Tab| {
-        tab.until("the('replay-play').dataset.claims === 'Some(Write)'")
-            .await?;
+/// Nothing replays a write or an election unasked.
+pub async fn replay_opens_only_on_request(case: &Case) -> Result<()> {
+    let only_offered = async |tab: &Tab, topic: &str| {
+        tab.claims("replay-play", &format!("Some({topic})")).await?;
         ensure!(tab.text("replay").await?.is_empty(), "it is replayed");
         Ok(())
     };
-    let tab = case.open("gone-on", "").await?;
+    let tab = case.open("main", "").await?;
     tab.healthy(3).await?;
-    tab.allow_replays().await?;
     tab.press_put().await?;
-    only_offered(&tab).await?;
+    only_offered(&tab, "Write").await?;
     // It plays once, and then the page shows the present.
     tab.press("replay-write").await?;
     replay_waits(&tab).await?;
@@ -152,41 +149,40 @@ pub async fn replay_only_if_wanted(case: &Case) -> Result<()> {
     tab.choose("speed", "4").await?;
     tab.press("replay-run").await?;
     tab.shows_past(false).await?;
-    // A failover only gets its result.
-    let leader = tab.healthy(3).await?;
-    tab.call("crash", json!([leader])).await?;
-    tab.claims("failover", "Crashed").await?;
-    tab.shows_past(false).await?;
-    tab.call("start", json!([leader])).await?;
-    tab.healthy(3).await?;
+    tab.until("document.activeElement === the('replay-write')")
+        .await?;
 
-    crate::lessons::guided::begin(&tab, "leader-crash").await?;
-    crate::lessons::guided::waits(&tab, 0).await?;
-    let put_and_get = "const the = (id) => document.querySelector(`[data-testid=${id}]`);
-        const claims = () => the('result').dataset.claims;
-        const before = claims();
-        the('put').click();
-        while (claims() === before || !claims().startsWith('Done')) await new Promise((done) => setTimeout(done));
-        the('get').click()";
-    tab.execute(put_and_get).await?;
-    only_offered(&tab).await?;
-
-    // If the panel was drawn while replays were off, the first click switches them on.
-    let stored = "return localStorage['tabraft.replays'] ?? ''";
-    tab.press("settings-replays").await?;
-    if tab.query::<String>(stored).await? == "on" {
-        tab.press("settings-replays").await?;
+    // The steps of a lesson offer their replays, also after *Do it for me*.
+    guided::begin(&tab, "leader-crash").await?;
+    for (step, topic, claim) in [(0, "write", "Appends"), (1, "election", "LeaderLost")] {
+        guided::waits(&tab, step).await?;
+        tab.press("help-it").await?;
+        tab.says("step-replay", topic).await?;
+        ensure!(tab.text("replay").await?.is_empty(), "it is replayed");
+        tab.press("step-replay").await?;
+        tab.claims("replay", claim).await?;
+        tab.says_exactly("replay-title", "The leader crashes")
+            .await?;
+        tab.until("document.activeElement === the('replay-next')")
+            .await?;
+        tab.press("replay-skip").await?;
+        tab.until("document.activeElement === the('step-replay')")
+            .await?;
+        tab.press("next-it").await?;
     }
-    tab.go_to(&case.url("off", "")).await?;
-    tab.healthy(3).await?;
-    tab.allow_replays().await?;
-    crate::lessons::guided::begin(&tab, "leader-crash").await?;
-    crate::lessons::guided::waits(&tab, 0).await?;
-    for write in ["put", "cas", "delete"] {
-        tab.press(write).await?;
-        only_offered(&tab).await?;
-    }
-    Ok(())
+    // An earlier step keeps its replay, which leads back to that step's moment.
+    guided::explains(&tab, 2).await?;
+    tab.until("!the('step-replay')").await?;
+    tab.press("step-before").await?;
+    tab.press("step-replay").await?;
+    replay_waits(&tab).await?;
+    tab.press_key(Key::Escape).await?;
+    tab.until("document.activeElement === the('step-replay')")
+        .await?;
+    tab.shows_past(true).await?;
+    tab.press("stop-it").await?;
+    tab.until("the('guide-back')").await?;
+    only_offered(&tab, "Election").await
 }
 
 /// Waits for a replay, which must stand at its first scene.

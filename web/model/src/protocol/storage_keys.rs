@@ -28,7 +28,6 @@ pub mod local {
     /// When the page last asked the browser to keep its data.
     pub const ASKED_TO_KEEP: &str = "tabraft.asked-to-keep";
     pub const SINGLE_KEYS: &str = "tabraft.single-keys";
-    pub const REPLAYS: &str = "tabraft.replays";
     /// The lesson of the course that was opened last.
     pub const VISITED: &str = "tabraft.course.visited";
     const PASSED: &str = "tabraft.course.passed.";

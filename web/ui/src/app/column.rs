@@ -63,7 +63,7 @@ pub fn Column(
                     view! {
                         <Guide guide client controls player virtual_time summary marked>
                             <Later or=move || replay.is_on()>
-                                <Narrator shown />
+                                <Narrator shown guide />
                             </Later>
                         </Guide>
                     }

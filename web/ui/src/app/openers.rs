@@ -50,7 +50,7 @@ impl DiagramSwitch {
         switch
     }
 
-    /// Opens it for an exercise, a saved run, single steps, and a replay that a person has asked for.
+    /// Opens it for an exercise, a saved run, single steps, and a replay.
     /// Each does so when it begins, so that people can close it again.
     pub fn open_when_needed(
         self,
@@ -68,10 +68,7 @@ impl DiagramSwitch {
             let [was_run, was_stepped, was_replay] = before.unwrap_or_default();
             let (is_run, is_replay) = (shown.viewing.get(), replay.is_on());
             let is_stepped = virtual_time.with(|moment| moment.is_copy || !moment.step.is_empty());
-            if is_run && !was_run
-                || is_stepped && !was_stepped
-                || is_replay && !was_replay && replay.is_chosen()
-            {
+            if is_run && !was_run || is_stepped && !was_stepped || is_replay && !was_replay {
                 self.need();
             }
             [is_run, is_stepped, is_replay]

@@ -2,10 +2,10 @@
 
 use leptos::prelude::*;
 
+use crate::lessons::guide::GuideState;
 use crate::lessons::guide::terms::Terms;
 use crate::state::replay::Replay;
 use crate::state::shown::Shown;
-use crate::widgets::focus::focus_first;
 use view_model::navigation::replays::ReplayInput;
 
 /// The terms that scenes use.
@@ -19,34 +19,25 @@ const TERMS: [&str; 6] = [
 ];
 
 #[component]
-pub fn Narrator(shown: Shown) -> impl IntoView {
+pub fn Narrator(shown: Shown, guide: GuideState) -> impl IntoView {
     let replay = Replay::get();
     let scene = Memo::new(move |_| shown.scene().map(|scene| scene.words()));
     let claims = move || shown.scene().map(|scene| format!("{:?}", scene.claims));
     let is_on = Memo::new(move |_| replay.is_on());
     let terms = Terms::new();
-    // The beginning and the end of a replay may hide what has the focus.
-    Effect::new(move |was_on: Option<bool>| {
-        let (is_on, focused) = (is_on.get(), document().active_element());
-        if is_on != was_on.unwrap_or_default()
-            && focused.is_some_and(|it| it.matches(".guide *, .answer *") == Ok(true))
-        {
-            request_animation_frame(|| _ = focus_first(".guide .main"));
-        }
-        is_on
-    });
+    let title = move || guide.title().unwrap_or_else(|| "In slow motion".to_owned());
     let (number, count) = (move || replay.position().0, move || replay.position().1);
     view! {
         <div class="narrator" hidden=move || !is_on.get()>
             <div class="head">
-                <h2>"What happened"</h2>
+                <h2 data-testid="replay-title">{title}</h2>
                 <button
                     class="quiet"
                     type="button"
                     data-testid="replay-skip"
                     on:click=move |_| replay.send(ReplayInput::End)
                 >
-                    "Skip replay"
+                    "End replay"
                 </button>
                 <span class="label">{move || format!("{} of {}", number(), count())}</span>
             </div>

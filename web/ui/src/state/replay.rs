@@ -1,5 +1,5 @@
 //! The views' handle for replays, which show the last election or write again in slow motion.
-//! [`view_model::navigation::replays`] decides when one opens and ends.
+//! [`view_model::navigation::replays`] decides which one is offered, and when it ends.
 
 use leptos::prelude::*;
 
@@ -39,33 +39,15 @@ impl Replay {
         self.0.replay.read().is_playing
     }
 
-    /// Whether the visitor has opened, paused or stepped the replay.
-    pub fn is_chosen(self) -> bool {
-        self.0.replay.read_untracked().is_chosen
-    }
-
-    /// Whether a replay may be about to open.
-    pub fn is_due(self) -> bool {
-        self.0.replay.read().is_due
-    }
-
     /// What the replay is about that the visitor can open.
     pub fn offered(self) -> Option<Topic> {
         self.0.replay.read().offered
     }
 
-    /// The step of the tour that the offered replay is about.
-    pub fn offering_step(self) -> Option<usize> {
-        self.0.replay.read().offering_step
-    }
-
     /// The label of a button that starts the replay that is offered.
     pub fn verb(self) -> &'static str {
-        match self.offered() {
-            Some(Topic::Write) => "Replay the write",
-            Some(Topic::Election) => "Replay the election",
-            None => "There is no write or election to replay yet",
-        }
+        self.offered()
+            .map_or("There is no write or election to replay yet", Topic::verb)
     }
 
     /// The number of the scene that is shown, from 1, and how many there are.

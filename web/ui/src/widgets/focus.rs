@@ -92,7 +92,7 @@ pub fn keep_on_map() {
 }
 
 /// Focuses the element with the same test id in the part of the page that `within` selects.
-fn focus_replacement(old: &Element, within: &str) -> bool {
+pub fn focus_replacement(old: &Element, within: &str) -> bool {
     let test_id = old.get_attribute("data-testid").unwrap_or_default();
     focus_shown(&format!("{within} {}", selector_of_id(&test_id)))
 }

@@ -9,8 +9,6 @@ pub struct Preference(&'static str);
 
 /// Shortcuts that are a single key.
 pub const SINGLE_KEYS: Preference = Preference(local::SINGLE_KEYS);
-/// Writes and elections are replayed without a request.
-pub const REPLAYS: Preference = Preference(local::REPLAYS);
 
 impl Preference {
     /// `None` if the browser doesn't let the page read its storage.

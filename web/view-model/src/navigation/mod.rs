@@ -52,6 +52,10 @@ pub enum Input {
 /// What the UI must do after an input, in this order.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {
+    /// Notes the focused control and the moment that is shown, because a replay is about to open.
+    RememberOrigin,
+    /// Shows the moment that was noted again.
+    ShowOrigin,
     ShowScene(Arc<Scene>),
     /// Shows the present, or the end of a saved run.
     ShowPresent,
@@ -89,7 +93,7 @@ impl Navigation {
             Input::Close(layer) => self.close_layer(layer),
             Input::Leave(layer) => self.open.close(layer),
             Input::Escape => self.escape(),
-            Input::Elected { is_failover } => self.on_election(is_failover, page),
+            Input::Elected { is_failover } => self.on_election(is_failover),
             Input::Jumped => {
                 self.replays.withdraw_offer();
                 self.replays.failover = None;
@@ -104,6 +108,12 @@ impl Navigation {
 
     pub fn panel(&self) -> Option<Panel> {
         self.open.panel
+    }
+
+    /// The panel that has made way for the replay that is shown, and opens again when the visitor leaves that.
+    pub fn panel_behind_replay(&self) -> Option<Panel> {
+        let is_replay = self.facts.moment.is_scene;
+        self.replays.closed_panel.filter(|_| is_replay)
     }
 
     pub fn menu(&self) -> Option<Menu> {
@@ -141,13 +151,13 @@ impl Navigation {
         }
     }
 
-    /// Closes the topmost layer. If none is open, it ends the replay.
+    /// Closes the topmost layer. If none is open, it leaves the replay.
     fn escape(&mut self) {
         match self.open.topmost(self.facts.is_node_view) {
             Some(menu @ Layer::Menu(_)) => self.close_layer(menu),
             // These handle Escape themselves while they have the focus. So the focus is elsewhere, and stays there.
             Some(layer) => self.open.close(layer),
-            None => self.end_replay(),
+            None => self.leave_replay(),
         }
     }
 

@@ -1,4 +1,4 @@
-//! Decides which replay is offered, when it opens by itself, which scene it shows, and when it ends.
+//! Decides which replay is offered, which scene it shows, and when it ends. Only the visitor opens one.
 //!
 //! A replay shows the last election or write in slow motion, because the real one takes only milliseconds. All views draw its
 //! scenes like any other moment of the past.
@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::page::{Facts, Page, Subject};
+use super::panel::Panel;
 use super::pending::{Pending, PendingReplays};
 use super::{Command, Navigation, Timer};
 use crate::replay::Scene;
@@ -13,7 +14,7 @@ use crate::replay::failover::Failover;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum ReplayInput {
-    /// The visitor has begun a read, and wants to see its result. So an earlier write no longer opens by itself.
+    /// The visitor has begun a read, and wants to see its result.
     ReadBegan,
     /// The visitor has begun a write. A replay of the write before would seem to be about this one, which may fail.
     WriteBegan,
@@ -21,8 +22,12 @@ pub enum ReplayInput {
     WriteCommitted(u64),
     /// Shows the first scene of the replay that is offered.
     Open,
-    /// Shows the first scene of the election that was won at this Unix time, in milliseconds.
+    /// Shows the first scene of the election that was won at this Unix time, in milliseconds. An open panel makes way for it.
     OpenElection(f64),
+    /// The same for any subject.
+    OpenSubject(Subject),
+    /// Plays the replay that is offered, in place of the open panel.
+    PlayFromPanel,
     /// Goes this many scenes forward or back, and stays there.
     Step(isize),
     /// Starts the replay that is offered, or pauses or continues the one that is shown.
@@ -31,6 +36,7 @@ pub enum ReplayInput {
     Suspend,
     /// Shows the current scene again after [`Self::Suspend`].
     Resume,
+    /// Returns to the moment and the panel from which the replay was opened.
     End,
 }
 
@@ -38,6 +44,16 @@ pub enum ReplayInput {
 pub enum Topic {
     Election,
     Write,
+}
+
+impl Topic {
+    /// The label of a button that opens such a replay.
+    pub fn verb(self) -> &'static str {
+        match self {
+            Self::Election => "Replay the election",
+            Self::Write => "Replay the write",
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -51,13 +67,12 @@ pub struct Replays {
     pub(super) pending: PendingReplays,
     pub(super) failover: Option<Failover>,
     offered: Option<Replay>,
-    offering_step: Option<usize>,
     /// The replay that was opened last, and the index of its current scene.
     opened: Option<(Replay, usize)>,
     is_playing: bool,
-    is_chosen: bool,
     scene_timer: Option<Timer>,
-    has_opened_a_write: bool,
+    /// The panel that made way for the replay that was opened last.
+    pub(super) closed_panel: Option<Panel>,
 }
 
 impl Replays {
@@ -71,11 +86,6 @@ impl Replays {
         self.offered.as_ref().map(|replay| replay.topic)
     }
 
-    /// The step of the running tour that the offered replay is about. The guide shows a button for the replay there.
-    pub fn offering_step(&self) -> Option<usize> {
-        self.offering_step.filter(|_| self.offered.is_some())
-    }
-
     /// The replay that was opened last, and the index of its current scene.
     pub fn opened(&self) -> Option<&(Replay, usize)> {
         self.opened.as_ref()
@@ -84,16 +94,6 @@ impl Replays {
     /// Whether the next scene comes by itself.
     pub fn is_playing(&self) -> bool {
         self.is_playing
-    }
-
-    /// Whether the visitor has opened, paused or stepped the replay. A new election doesn't end it then.
-    pub fn is_chosen(&self) -> bool {
-        self.is_chosen
-    }
-
-    /// Whether a replay may be about to open. A lesson holds back its explanation until this is over.
-    pub fn is_due(&self) -> bool {
-        self.pending.holds_lesson()
     }
 
     pub(super) fn withdraw_offer(&mut self) {
@@ -108,30 +108,24 @@ impl Replays {
         }
         let scenes = scenes.into_iter().map(Arc::new).collect();
         self.offered = Some(Replay { topic, scenes });
-        self.offering_step = None;
         true
     }
 }
 
 impl Navigation {
-    pub(super) fn on_election(&mut self, is_failover: bool, page: &dyn Page) {
+    pub(super) fn on_election(&mut self, is_failover: bool) {
         self.replays.failover = None;
         if self.facts.lesson.skips_replays || self.facts.is_measuring {
             self.replays.pending.election = None;
             return self.replays.withdraw_offer();
         }
-        let pending = self.new_pending(Subject::LastElection, is_failover, page);
+        let pending = self.new_pending(Subject::LastElection, !is_failover);
         self.replays.pending.election = Some(pending);
     }
 
     pub(super) fn on_replay_input(&mut self, input: ReplayInput, page: &dyn Page) {
         match input {
-            ReplayInput::ReadBegan => {
-                if let Some(write) = &mut self.replays.pending.write {
-                    write.is_awaited = false;
-                }
-                self.show_present();
-            }
+            ReplayInput::ReadBegan => self.show_present(),
             ReplayInput::WriteBegan => {
                 self.replays.pending.write = None;
                 self.replays.offer(Topic::Write, Vec::new());
@@ -140,26 +134,23 @@ impl Navigation {
             // A busy cluster doesn't record its messages.
             ReplayInput::WriteCommitted(_) if self.facts.is_busy => {}
             ReplayInput::WriteCommitted(index) => {
-                let pending = self.new_pending(Subject::Write(index), true, page);
+                let pending = self.new_pending(Subject::Write(index), false);
                 self.replays.pending.write = Some(pending);
             }
-            ReplayInput::Open => self.open_replay(Opening::Chosen, page),
+            ReplayInput::Open => self.open_replay(Opening::Paused, page),
             ReplayInput::OpenElection(won_ms) => {
-                let scenes = page.scenes(Subject::ElectionWonAt(won_ms));
-                self.replays.offer(Topic::Election, scenes);
-                self.open.panel = None;
-                self.open_replay(Opening::Chosen, page);
+                self.open_subject(Subject::ElectionWonAt(won_ms), page);
             }
+            ReplayInput::OpenSubject(subject) => self.open_subject(subject, page),
+            ReplayInput::PlayFromPanel => self.open_in_place_of_panel(Opening::Playing, page),
             ReplayInput::Step(by) => {
-                self.replays.is_chosen = true;
                 self.replays.is_playing = false;
                 self.go_by(by, page);
             }
             ReplayInput::PlayOrPause if !self.facts.moment.is_scene => {
-                self.open_replay(Opening::Played, page);
+                self.open_replay(Opening::Playing, page);
             }
             ReplayInput::PlayOrPause => {
-                self.replays.is_chosen = true;
                 self.replays.is_playing = !self.replays.is_playing;
                 if self.replays.is_playing {
                     self.go_by(1, page);
@@ -167,86 +158,30 @@ impl Navigation {
             }
             ReplayInput::Suspend => self.replays.scene_timer = None,
             ReplayInput::Resume => self.go_by(0, page),
-            ReplayInput::End => self.end_replay(),
+            ReplayInput::End => self.leave_replay(),
         }
     }
 
-    /// Makes and offers the scenes of a replay that has waited long enough, and opens it if the visitor expects that.
-    pub(super) fn make_replay(&mut self, pending: Pending, page: &dyn Page) {
-        let topic = match pending.subject {
-            Subject::Write(_) => Topic::Write,
-            _ => Topic::Election,
-        };
+    /// Makes and offers the scenes of a replay that has waited long enough.
+    pub(super) fn offer_replay(&mut self, pending: Pending, page: &dyn Page) {
         // The first election formed the cluster. A write that is already offered happened later.
-        if topic == Topic::Election && !pending.is_awaited && self.replays.offered.is_some() {
+        if pending.is_first_election && self.replays.offered.is_some() {
             return;
         }
-        let scenes = page.scenes(pending.subject);
-        // A running lesson explains the failover itself.
-        if topic == Topic::Election && pending.is_awaited && !self.facts.lesson.is_running {
+        let (topic, scenes) = (pending.subject.topic(), page.scenes(pending.subject));
+        if topic == Topic::Election && !pending.is_first_election {
             self.replays.failover = Failover::new(&scenes);
         }
-        if !self.replays.offer(topic, scenes) || !pending.is_awaited {
-            return;
-        }
-        let lesson = &self.facts.lesson;
-        if lesson.is_tour {
-            self.replays.offering_step = lesson.is_running.then_some(lesson.step);
-        } else if self.opens_by_itself(topic, page) {
-            self.replays.has_opened_a_write |= topic == Topic::Write;
-            self.open_replay(Opening::Automatic, page);
-        }
-    }
-
-    /// Only lessons other than the tour open replays by themselves: each election, and the first write. Elsewhere, visitors
-    /// want to see their value arrive, and the page only offers the replay.
-    fn opens_by_itself(&self, topic: Topic, page: &dyn Page) -> bool {
-        let Facts { lesson, .. } = &self.facts;
-        let is_expected = match topic {
-            Topic::Election => lesson.is_open,
-            Topic::Write => lesson.is_running && !self.replays.has_opened_a_write,
-        };
-        let is_wanted =
-            !lesson.skips_replays && !self.facts.is_slow && page.allows_automatic_replays();
-        // A replay must not take away what the visitor is using, or hide that the cluster has failed again.
-        let is_page_free = self.open.topmost(false).is_none()
-            && !self.facts.moment.is_past
-            && !lesson.asks
-            && !self.facts.is_busy
-            && self.facts.cluster.can_commit
-            && !page.is_hidden();
-        is_expected && is_wanted && is_page_free
+        self.replays.offer(topic, scenes);
     }
 
     /// Ends the replay if the visitor would otherwise miss something in the present.
     pub(super) fn follow_with_replay(&mut self, before: &Facts, page: &dyn Page) {
-        let Facts {
-            cluster, lesson, ..
-        } = &self.facts;
-        let Replays {
-            is_chosen,
-            is_playing,
-            ..
-        } = self.replays;
-        if !lesson.is_running {
-            self.replays.offering_step = None;
-        }
-        let has_lost_node = cluster.running < before.cluster.running;
-        let has_election =
-            (cluster.leader, cluster.term) != (before.cluster.leader, before.cluster.term);
+        let lesson = &self.facts.lesson;
+        let has_lost_node = self.facts.running_nodes < before.running_nodes;
         let is_new_request =
             lesson.asks && (!before.lesson.asks || lesson.step != before.lesson.step);
-        // What the lesson says next is about the present.
-        let is_overtaken = lesson.runs_by_itself && lesson.step > before.lesson.step && !is_playing;
-        // A replay that nobody has touched would hide the writes of a script or another tab for good.
-        let has_write = cluster.log_end.is_some() && cluster.log_end != before.cluster.log_end;
-        let hides_write = has_write && !is_chosen && !is_playing && !lesson.is_running;
-        if has_lost_node
-            || has_election && !is_chosen
-            || is_new_request
-            || is_overtaken
-            || hides_write
-        {
+        if has_lost_node || is_new_request {
             self.end_replay();
         }
         if self.facts.last_closed_tab.is_some()
@@ -288,15 +223,27 @@ impl Navigation {
         }
     }
 
+    fn open_subject(&mut self, subject: Subject, page: &dyn Page) {
+        if self.replays.offer(subject.topic(), page.scenes(subject)) {
+            self.open_in_place_of_panel(Opening::Paused, page);
+        }
+    }
+
+    fn open_in_place_of_panel(&mut self, opening: Opening, page: &dyn Page) {
+        self.open_replay(opening, page);
+        if self.facts.moment.is_scene {
+            self.replays.closed_panel = self.open.panel.take();
+        }
+    }
+
     fn open_replay(&mut self, opening: Opening, page: &dyn Page) {
-        self.replays.opened = self.replays.offered.clone().map(|replay| (replay, 0));
-        self.replays.is_chosen = opening != Opening::Automatic;
-        self.replays.is_playing = match opening {
-            // If the lesson runs by itself, nobody may be there to press a button.
-            Opening::Automatic => self.facts.lesson.runs_by_itself,
-            Opening::Chosen => false,
-            Opening::Played => true,
+        let Some(replay) = self.replays.offered.clone() else {
+            return;
         };
+        self.replays.opened = Some((replay, 0));
+        self.replays.is_playing = opening == Opening::Playing;
+        self.replays.closed_panel = None;
+        self.commands.push(Command::RememberOrigin);
         self.go_by(0, page);
     }
 
@@ -307,7 +254,7 @@ impl Navigation {
             replay.scenes.get(*index).cloned()
         });
         let Some(scene) = scene else {
-            return self.end_replay();
+            return self.leave_replay();
         };
         let shown_ms = scene.read_ms() as f64 / page.replay_speed();
         self.facts.moment.is_past = true;
@@ -329,6 +276,16 @@ impl Navigation {
         }
     }
 
+    /// Ends the replay because the visitor is done with it, and returns to where it was opened.
+    pub(super) fn leave_replay(&mut self) {
+        if self.facts.moment.is_scene {
+            self.open.panel = self.open.panel.or(self.replays.closed_panel);
+            self.end_replay();
+            self.commands.push(Command::ShowOrigin);
+        }
+    }
+
+    /// Ends the replay because the visitor must see the present. A panel would cover that, so none is opened again.
     pub(super) fn end_replay(&mut self) {
         self.replays.is_playing = false;
         if std::mem::take(&mut self.facts.moment.is_scene) {
@@ -338,12 +295,9 @@ impl Navigation {
     }
 }
 
-/// Why a replay opens.
 #[derive(Clone, Copy, PartialEq)]
 enum Opening {
-    Automatic,
     /// The visitor wants to go through it scene by scene.
-    Chosen,
-    /// The visitor has pressed *Play*.
-    Played,
+    Paused,
+    Playing,
 }

@@ -7,16 +7,22 @@ use super::{
     without_cut_links,
 };
 use crate::history::History;
+use crate::history::moment::PRESENT;
 use model::recording::message::{CLIENT, Message, MessageKind};
 use model::recording::point::{Point, What};
 
-/// How many of the newest points are searched for the write.
+/// How many points are searched for the write, and for what follows it.
 const SEARCHED: usize = 2_048;
 
 /// Follows the entry at an index. Empty if there is only one voter, if an election or a change of voters
 /// came in between, or if too little was recorded.
 pub fn scenes(history: &History, index: u64) -> Vec<Scene> {
-    let scenes = Write::find(history, index).map(|write| write.scenes());
+    scenes_until(history, index, PRESENT)
+}
+
+/// The same for an entry that was appended shortly before this moment.
+pub fn scenes_until(history: &History, index: u64, at_ms: f64) -> Vec<Scene> {
+    let scenes = Write::find(history, index, at_ms).map(|write| write.scenes());
     without_cut_links(history, scenes.unwrap_or_default())
 }
 
@@ -32,10 +38,10 @@ struct Write<'a> {
 }
 
 impl<'a> Write<'a> {
-    fn find(history: &'a History, index: u64) -> Option<Self> {
-        let mut newest = history.points.iter().rev().take(SEARCHED);
+    fn find(history: &'a History, index: u64, at_ms: f64) -> Option<Self> {
+        let mut newest = history.points.until(at_ms).take(SEARCHED);
         let first = newest.find(|point| point.is_of_leader() && point.appends(index))?;
-        let since = history.points.after(first.at_ms.next_down());
+        let since = history.points.after(first.at_ms.next_down()).take(SEARCHED);
         let points = Vec::from_iter(since.filter(|point| point.what != What::Changed));
         let carries = |message: &Message| message.from == first.node && message.has_entry(index);
         let sent = points

@@ -17,6 +17,7 @@ use crate::widgets::focus::focus_first;
 use crate::widgets::program::Later;
 use crate::widgets::time::time_of_day;
 use browser::clock;
+use view_model::navigation::replays::ReplayInput;
 use view_model::summary::Summary;
 use view_model::term_colours::TermColours;
 use view_model::text::figures;
@@ -61,6 +62,7 @@ pub fn TimeBar(
         }
     };
     let live = move |_| {
+        replay.send(ReplayInput::End);
         player.back_to_now();
         focus_first(&format!("#{SLIDER}"));
     };

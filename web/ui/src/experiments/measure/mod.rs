@@ -142,6 +142,7 @@ pub fn Measure(
     ) = (measuring, player.shown);
     let has_trials = shown.capabilities.disks;
     let is_open = Memo::new(move |_| navigation.panel() == Some(Panel::Measure));
+    let is_behind_replay = move || navigation.panel_behind_replay() == Some(Panel::Measure);
     let (dots, has_load) = (RwSignal::new(None), RwSignal::new(!has_trials));
     let draws = Memo::new(move |_| is_open.get() && shown.is_visible.get() && measuring.runs());
     Effect::new(move |drew: Option<bool>| {
@@ -205,7 +206,7 @@ pub fn Measure(
             </div>
             <div class="results">
                 <Timeline player time dots />
-                <Show when=move || has_trials && is_open.get()>
+                <Show when=move || has_trials && (is_open.get() || is_behind_replay())>
                     <Results measuring />
                 </Show>
             </div>

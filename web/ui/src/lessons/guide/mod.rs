@@ -37,7 +37,7 @@ pub struct GuideState {
     /// Whether it runs, and its current step.
     pub runs: RwSignal<bool>,
     pub step: RwSignal<usize>,
-    /// What the navigation knows of the open experiment, except that it is open.
+    /// What the navigation knows of the open experiment.
     lesson: RwSignal<page::Lesson>,
     /// The entry that the step names.
     pub entry: RwSignal<Option<u64>>,
@@ -54,10 +54,13 @@ pub struct GuideState {
 impl GuideState {
     /// The facts about the open experiment that the navigation reacts to.
     pub fn lesson(self) -> Signal<page::Lesson> {
-        Signal::derive(move || page::Lesson {
-            is_open: self.experiment.read().is_some(),
-            ..self.lesson.get()
-        })
+        self.lesson.into()
+    }
+
+    /// The title of the open experiment.
+    pub fn title(self) -> Option<String> {
+        let (id, library) = (self.experiment.get()?, self.library.read());
+        Some(library.iter().find(|it| it.id == id)?.title.clone())
     }
 
     /// Opens an experiment and focuses its main button.

@@ -7,7 +7,7 @@ use leptos::task::spawn_local;
 use super::obstacle::{self, Obstacle};
 use super::prediction::Guess;
 use crate::lessons::course::finished;
-use crate::state::shown::Shown;
+use crate::state::shown::player::Player;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::signal::set_if_changed;
 use browser::clock;
@@ -15,6 +15,7 @@ use client::experiments::{self, Experiment, Finding, News, Taker};
 use model::protocol::storage_keys::local;
 use model::{ApiError, Code};
 use view_model::guide::{Done, Now, Progress, verdict};
+use view_model::navigation::page::Subject;
 
 /// How often to look whether the experiment can start.
 const LOOK_EVERY_MS: u32 = 500;
@@ -41,7 +42,11 @@ pub enum Phase {
 
 #[derive(Clone, Copy)]
 pub struct Trial {
-    shown: Shown,
+    player: Player,
+    /// When the last run began in this tab, in milliseconds since the Unix epoch.
+    began_ms: StoredValue<f64>,
+    /// A jump of a simulation replaces the recording. The times of the steps before this one may now be those of other events.
+    first_step_after_jump: RwSignal<usize>,
     pub experiment: StoredValue<Experiment>,
     pub progress: RwSignal<Progress>,
     /// The results, once it is over.
@@ -65,7 +70,7 @@ pub struct Trial {
 
 impl Trial {
     /// The run ends with the view that created it, when another experiment is opened.
-    pub fn new(shown: Shown, experiment: Experiment) -> Self {
+    pub fn new(player: Player, experiment: Experiment) -> Self {
         let obstacle = RwSignal::new(experiment.elsewhere.then(Obstacle::default));
         let experiment = StoredValue::new(experiment);
         let progress = RwSignal::new(Progress::default());
@@ -91,6 +96,12 @@ impl Trial {
                 (true, _) => Phase::Works,
             })
         });
+        let first_step_after_jump = RwSignal::new(0);
+        Effect::watch(
+            move || player.shown.track_jumps(),
+            move |(), _, _| first_step_after_jump.set(progress.read_untracked().step() + 1),
+            false,
+        );
         on_cleanup(move || {
             if is_busy.try_get_untracked() == Some(true)
                 && let Err(error) = experiments::stop()
@@ -99,7 +110,9 @@ impl Trial {
             }
         });
         Self {
-            shown,
+            player,
+            began_ms: StoredValue::default(),
+            first_step_after_jump,
             experiment,
             progress,
             findings,
@@ -127,7 +140,7 @@ impl Trial {
                 }
                 set_if_changed(self.has_ended_elsewhere, has_ended);
                 if phase == Phase::Idle {
-                    let found = obstacle::find(self.shown, &id, PATIENCE_MS).await;
+                    let found = obstacle::find(self.player.shown, &id, PATIENCE_MS).await;
                     self.show_obstacle(found);
                 }
                 TimeoutFuture::new(LOOK_EVERY_MS).await;
@@ -162,7 +175,7 @@ impl Trial {
         self.action.clear();
         let id = self.experiment.with_value(|it| it.id.clone());
         spawn_local(async move {
-            let found = obstacle::find(self.shown, &id, START_PATIENCE_MS).await;
+            let found = obstacle::find(self.player.shown, &id, START_PATIENCE_MS).await;
             // The guide may be closed by now.
             if self.is_busy.is_disposed() {
                 return;
@@ -179,6 +192,8 @@ impl Trial {
             if !may_begin {
                 return;
             }
+            self.began_ms.set_value(self.now_ms());
+            self.first_step_after_jump.set(0);
             let tell = move |step, news| {
                 // The guide may be closed by now.
                 self.progress.try_update(|progress| match news {
@@ -207,7 +222,7 @@ impl Trial {
                         entry,
                         at_ms,
                     } => {
-                        let at_ms = at_ms.unwrap_or_else(clock::cluster_ms);
+                        let at_ms = at_ms.unwrap_or_else(|| self.now_ms());
                         progress.complete(
                             step,
                             Done {
@@ -253,6 +268,23 @@ impl Trial {
         self.findings.set(findings);
         self.again.set(None);
         self.is_busy.set(false);
+    }
+
+    /// A time after all recorded events. They can be ahead of this tab's clock, which stands still in a stopped simulation.
+    fn now_ms(self) -> f64 {
+        let last_ms = self.player.live_history(|history| history.points.last_ms());
+        clock::cluster_ms().max(last_ms)
+    }
+
+    /// The write or the election of a completed step, while the recording has it.
+    pub fn replay_of(self, step: usize) -> Option<Subject> {
+        if step < self.first_step_after_jump.get() {
+            return None;
+        }
+        self.player.shown.track_points();
+        let (progress, began_ms) = (self.progress.read(), self.began_ms.get_value());
+        self.player
+            .live_history(|history| progress.replay_of(step, began_ms, history))
     }
 
     /// The step that is shown.

@@ -43,10 +43,7 @@ pub fn BreakRaft(
                 .collect_view()
         })
     };
-    let play = move |_| {
-        close();
-        replay.send(ReplayInput::PlayOrPause);
-    };
+    let play = move |_| replay.send(ReplayInput::PlayFromPanel);
     view! {
         <section class="part" aria-labelledby="simulation-title">
             <h3 id="simulation-title">"Break Raft"</h3>

@@ -7,12 +7,11 @@ mod submenu;
 
 use leptos::prelude::*;
 
-use self::fields::{Resets, Switch, setting_fields};
+use self::fields::{Resets, setting_fields};
 use self::presets::Presets;
 use self::submenu::{Submenu, Submenus};
 use crate::cluster::controls::Controls;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use crate::widgets::preference::REPLAYS;
 use model::Change;
 use model::settings::{ALL, Settings};
 use view_model::settings::{form, labels};
@@ -82,15 +81,7 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
                     }
                         .into_any(),
                 )}
-            {submenus
-                .page(
-                    Submenu::More,
-                    view! {
-                        <AutomaticReplays />
-                        <ByAddress settings />
-                    }
-                        .into_any(),
-                )}
+            {submenus.page(Submenu::More, view! { <ByAddress settings /> }.into_any())}
         </fieldset>
     }
 }
@@ -127,31 +118,6 @@ fn Unequal(controls: Controls) -> impl IntoView {
                 <ActionMessage action />
             </div>
         </Show>
-    }
-}
-
-/// The switch for a preference of this browser. Unlike the other settings, it applies to all clusters.
-#[component]
-fn AutomaticReplays() -> impl IntoView {
-    let action = ActionStatus::keeping();
-    let is_on = RwSignal::new(REPLAYS.is_on().unwrap_or(true));
-    let toggle = Callback::new(move |()| {
-        let wanted = !is_on.get_untracked();
-        if REPLAYS.switch(wanted) {
-            is_on.set(wanted);
-        } else {
-            action.refuse("The browser cannot store this choice.");
-        }
-    });
-    view! {
-        <Switch
-            label="Open replays automatically"
-            hook="settings-replays"
-            about="Lessons replay a write or an election step by step, without being asked. This applies to all clusters in this browser."
-            is_on
-            toggle
-            action
-        />
     }
 }
 

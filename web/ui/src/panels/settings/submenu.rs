@@ -34,7 +34,7 @@ impl Submenu {
         match self {
             Self::Snapshots => "When to take snapshots",
             Self::Pauses => "What a node does after a pause",
-            Self::More => "Replays and URL parameters",
+            Self::More => "URL parameters",
         }
     }
 }

@@ -2,6 +2,7 @@
 //! and carries out the machine's commands. All decisions are made there.
 
 mod facts;
+mod origin;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,6 +13,7 @@ use leptos::web_sys::Element;
 use wasm_bindgen::JsCast;
 
 use self::facts::Surroundings;
+use self::origin::Origin;
 use crate::state::live::{Client, Live};
 use crate::state::shown::player::Player;
 use crate::widgets::focus::{focus_control, focus_still, is_lost};
@@ -32,24 +34,23 @@ pub struct Navigation {
     machine: StoredValue<navigation::Navigation>,
     surroundings: StoredValue<Surroundings>,
     panel: RwSignal<Option<Panel>>,
+    panel_behind_replay: RwSignal<Option<Panel>>,
     menu: RwSignal<Option<Menu>>,
     inspected_node: RwSignal<Option<u64>>,
     highlighted: RwSignal<Vec<Control>>,
     failover: RwSignal<Option<Failover>>,
     pub(crate) replay: RwSignal<ReplayState>,
+    origin: Origin,
 }
 
 /// What the views draw of the replays.
 #[derive(Clone, Default, PartialEq)]
 pub struct ReplayState {
     pub offered: Option<Topic>,
-    pub offering_step: Option<usize>,
     /// The scenes of the replay that was opened last, and the index of the current one.
     pub scenes: Vec<Arc<Scene>>,
     pub index: usize,
     pub is_playing: bool,
-    pub is_chosen: bool,
-    pub is_due: bool,
 }
 
 impl Navigation {
@@ -60,11 +61,13 @@ impl Navigation {
             machine: StoredValue::default(),
             surroundings: StoredValue::new(surroundings),
             panel: RwSignal::default(),
+            panel_behind_replay: RwSignal::default(),
             menu: RwSignal::default(),
             inspected_node: RwSignal::default(),
             highlighted: RwSignal::default(),
             failover: RwSignal::default(),
             replay: RwSignal::default(),
+            origin: Origin::new(player),
         };
         provide_context(navigation);
         Effect::new(move |_| {
@@ -79,9 +82,6 @@ impl Navigation {
         Effect::new(move |_| {
             live.jumped.track();
             navigation.send(Input::Jumped);
-        });
-        window_event_listener_untyped(client::experiments::CHANGED, move |_| {
-            navigation.send(Input::PageChanged);
         });
         program::when_whole(move || navigation.send(Input::ProgramLoaded));
         navigation.listen_for_escape();
@@ -108,6 +108,7 @@ impl Navigation {
     fn publish(self) {
         let machine = self.machine.read_value();
         set_if_changed(self.panel, machine.panel());
+        set_if_changed(self.panel_behind_replay, machine.panel_behind_replay());
         set_if_changed(self.menu, machine.menu());
         set_if_changed(self.inspected_node, machine.inspected_node());
         set_if_changed(self.highlighted, machine.highlighted().to_vec());
@@ -119,18 +120,17 @@ impl Navigation {
             .unwrap_or_default();
         let replay = ReplayState {
             offered: replays.offered(),
-            offering_step: replays.offering_step(),
             scenes,
             index,
             is_playing: replays.is_playing(),
-            is_chosen: replays.is_chosen(),
-            is_due: replays.is_due(),
         };
         set_if_changed(self.replay, replay);
     }
 
     fn carry_out(self, command: Command, player: Player) {
         match command {
+            Command::RememberOrigin => self.origin.remember(player),
+            Command::ShowOrigin => self.origin.show_moment(player),
             Command::ShowScene(scene) => player.show_scene(scene),
             Command::ShowPresent => player.back_to_now(),
             Command::ReturnFocus(layer) => return_focus(layer),
@@ -173,6 +173,11 @@ impl Navigation {
 
     pub fn panel(self) -> Option<Panel> {
         self.panel.get()
+    }
+
+    /// The panel that opens again after the replay. It must keep what the visitor has selected in it.
+    pub fn panel_behind_replay(self) -> Option<Panel> {
+        self.panel_behind_replay.get()
     }
 
     pub fn open_panel(self, panel: Panel) {

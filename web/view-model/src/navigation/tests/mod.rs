@@ -6,7 +6,7 @@ mod scenarios;
 use std::sync::Arc;
 
 use super::open::{Layer, Menu};
-use super::page::{Cluster, Facts, Lesson, Moment, Page, Subject};
+use super::page::{Facts, Moment, Page, Subject};
 use super::panel::Panel;
 use super::replays::{ReplayInput, Topic};
 use super::{Command, Control, Input, Navigation, Timer};
@@ -18,10 +18,7 @@ const SCENES: usize = 3;
 #[derive(Default)]
 struct FakePage {
     facts: Facts,
-    is_drawing: bool,
-    has_portable_experiment: bool,
-    forbids_replays: bool,
-    is_hidden: bool,
+    term: u64,
     lacks_recording: bool,
 }
 
@@ -40,30 +37,14 @@ impl Page for FakePage {
             ..Scene::default()
         };
         let mut scenes: Vec<_> = (0..SCENES).map(scene).collect();
-        if !matches!(subject, Subject::Write(_)) {
-            let Cluster { leader, term, .. } = self.facts.cluster;
-            scenes[SCENES - 1].claims = vec![Claim::Wins { node: leader, term }];
+        if subject.topic() == Topic::Election {
+            let (node, term) = (1, self.term);
+            scenes[SCENES - 1].claims = vec![Claim::Wins { node, term }];
         }
         if self.facts.last_closed_tab.is_some() {
             scenes[0].claims = vec![Claim::MajorityReturns];
         }
         scenes
-    }
-
-    fn is_status_drawn(&self) -> bool {
-        !self.is_drawing
-    }
-
-    fn has_portable_experiment(&self) -> bool {
-        self.has_portable_experiment
-    }
-
-    fn allows_automatic_replays(&self) -> bool {
-        !self.forbids_replays
-    }
-
-    fn is_hidden(&self) -> bool {
-        self.is_hidden
     }
 
     fn replay_speed(&self) -> f64 {
@@ -80,20 +61,16 @@ struct Tab {
     timers: Vec<(u64, Timer)>,
     scene: Option<Arc<Scene>>,
     focus_returned_from: Vec<Layer>,
+    was_past_before_replay: bool,
 }
 
 impl Tab {
-    /// Node 1 leads three nodes, and the second wasm file hasn't loaded.
+    /// Three nodes run in term 1, and the second wasm file hasn't loaded.
     fn loading() -> Self {
         let mut tab = Self::default();
         tab.change(|page| {
-            page.facts.cluster = Cluster {
-                leader: 1,
-                term: 1,
-                running: 3,
-                can_commit: true,
-                log_end: Some(1),
-            };
+            page.facts.running_nodes = 3;
+            page.term = 1;
         });
         tab
     }
@@ -104,21 +81,14 @@ impl Tab {
         tab
     }
 
-    fn in_lesson() -> Self {
-        let mut tab = Self::loaded();
-        tab.change(|page| {
-            page.facts.lesson = Lesson {
-                is_open: true,
-                is_running: true,
-                ..Lesson::default()
-            }
-        });
-        tab
-    }
-
     fn send(&mut self, input: Input) {
         for command in self.navigation.handle(input, &self.page) {
             match command {
+                Command::RememberOrigin if self.scene.is_some() => {}
+                Command::RememberOrigin => {
+                    self.was_past_before_replay = self.page.facts.moment.is_past;
+                }
+                Command::ShowOrigin => self.show(self.was_past_before_replay, None),
                 Command::ShowScene(scene) => self.show(true, Some(scene)),
                 Command::ShowPresent => self.show(self.page.facts.moment.is_saved_run, None),
                 Command::ReturnFocus(layer) => self.focus_returned_from.push(layer),
@@ -165,24 +135,14 @@ impl Tab {
         self.now_ms = end_ms;
     }
 
-    /// The next node becomes the leader.
     fn fail_over(&mut self) {
-        let facts = &mut self.page.facts;
-        facts.cluster.leader = facts.cluster.leader % 3 + 1;
-        facts.cluster.term += 1;
+        self.page.term += 1;
         self.send(Input::Elected { is_failover: true });
     }
 
     fn write(&mut self) {
         self.replay(ReplayInput::WriteBegan);
-        let index = self.append_entry();
-        self.replay(ReplayInput::WriteCommitted(index));
-    }
-
-    fn append_entry(&mut self) -> u64 {
-        let index = self.page.facts.cluster.log_end.unwrap_or_default() + 1;
-        self.change(|page| page.facts.cluster.log_end = Some(index));
-        index
+        self.replay(ReplayInput::WriteCommitted(2));
     }
 
     /// The index of the scene that is shown.

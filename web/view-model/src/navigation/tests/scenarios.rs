@@ -77,7 +77,7 @@ fn a_menu_returns_to_the_present_unless_it_is_about_the_past() {
 
 #[test]
 fn a_saved_run_closes_the_panel_and_a_finished_step_closes_the_settings() {
-    let mut tab = Tab::in_lesson();
+    let mut tab = Tab::loaded();
     tab.send(Input::Open(MEASURE));
     tab.change(|page| page.facts.runs_opened += 1);
     assert_eq!(tab.layers(), []);
@@ -107,91 +107,22 @@ fn a_failover_is_summed_up_until_the_next_election() {
 }
 
 #[test]
-fn a_lesson_opens_each_election_and_only_its_first_write() {
-    let mut tab = Tab::in_lesson();
-    for (act, opens) in [
-        (Tab::write as Act, true),
-        (Tab::write, false),
-        (Tab::fail_over, true),
-        (Tab::fail_over, true),
-    ] {
-        act(&mut tab);
-        assert!(tab.navigation.replays().is_due());
-        tab.wait(500);
-        assert_eq!(tab.scene().is_some(), opens);
-        assert!(!tab.navigation.replays().is_due());
-        assert_eq!(tab.failover_term(), None);
-    }
-}
-
-#[test]
-fn a_replay_is_only_offered_if_it_would_be_in_the_way() {
-    let obstacles: [Act; 9] = [
-        |tab| tab.send(Input::Open(NODE_MENU)),
-        |tab| tab.send(Input::Open(SETTINGS)),
-        |tab| tab.send(Input::Open(Layer::Inside(1))),
-        |tab| tab.look_back(true),
-        |tab| tab.page.is_hidden = true,
-        |tab| tab.page.forbids_replays = true,
-        |tab| tab.page.facts.is_busy = true,
-        |tab| tab.page.facts.is_slow = true,
-        |tab| tab.page.facts.cluster.can_commit = false,
-    ];
-    for (number, obstacle) in obstacles.iter().enumerate() {
-        let mut tab = Tab::in_lesson();
-        tab.fail_over();
-        obstacle(&mut tab);
-        tab.wait(500);
-        assert_eq!(
-            (tab.offered(), tab.scene()),
-            (Some(Topic::Election), None),
-            "obstacle {number}"
-        );
-    }
-}
-
-#[test]
-fn a_replay_waits_for_the_program_the_experiment_the_step_and_the_frame() {
+fn a_replay_is_offered_only_once_the_program_has_loaded() {
     let mut tab = Tab::loading();
-    tab.change(|page| {
-        page.facts.lesson.is_open = true;
-        page.facts.lesson.asks = true;
-        page.has_portable_experiment = true;
-        page.is_drawing = true;
-    });
     tab.fail_over();
-    let arrivals: [Act; 4] = [
-        |tab| tab.send(Input::ProgramLoaded),
-        |tab| tab.change(|page| page.has_portable_experiment = false),
-        |tab| tab.change(|page| page.facts.lesson.asks = false),
-        |tab| tab.change(|page| page.is_drawing = false),
-    ];
-    for arrive in arrivals {
-        tab.wait(5_000);
-        assert_eq!(tab.offered(), None);
-        arrive(&mut tab);
-    }
-    assert_eq!(tab.scene(), Some(0));
-}
-
-#[test]
-fn a_step_that_asks_for_something_else_only_delays_the_offer() {
-    let mut tab = Tab::in_lesson();
-    tab.change(|page| page.facts.lesson.asks = true);
-    tab.write();
-    tab.wait(1_299);
+    tab.wait(5_000);
     assert_eq!(tab.offered(), None);
-    tab.wait(1);
-    assert_eq!((tab.offered(), tab.scene()), (Some(Topic::Write), None));
+    tab.send(Input::ProgramLoaded);
+    assert_eq!((tab.offered(), tab.scene()), (Some(Topic::Election), None));
 }
 
 #[test]
-fn a_later_request_keeps_an_earlier_write_from_opening() {
+fn a_later_write_withdraws_the_replay_of_an_earlier_one() {
     for (request, offered) in [
         (ReplayInput::ReadBegan, Some(Topic::Write)),
         (ReplayInput::WriteBegan, None),
     ] {
-        let mut tab = Tab::in_lesson();
+        let mut tab = Tab::loaded();
         tab.write();
         tab.replay(request);
         tab.wait(500);
@@ -200,28 +131,39 @@ fn a_later_request_keeps_an_earlier_write_from_opening() {
 }
 
 #[test]
-fn the_tour_only_offers_its_replays() {
-    let mut tab = Tab::in_lesson();
-    tab.change(|page| page.facts.lesson.is_tour = true);
-    let offering_step = |tab: &Tab| tab.navigation.replays().offering_step();
+fn leaving_a_replay_returns_to_its_panel_and_its_moment() {
+    let exits: [Act; 3] = [
+        |tab| tab.replay(ReplayInput::End),
+        |tab| tab.send(Input::Escape),
+        |tab| tab.replay(ReplayInput::Step(SCENES.cast_signed())),
+    ];
+    for (leave, was_past) in exits.into_iter().zip([false, true, false]) {
+        let mut tab = Tab::loaded();
+        tab.look_back(was_past);
+        tab.send(Input::Open(MEASURE));
+        tab.replay(ReplayInput::OpenElection(0.0));
+        assert_eq!((tab.layers(), tab.scene()), (vec![], Some(0)));
+        leave(&mut tab);
+        assert_eq!((tab.layers(), tab.scene()), (vec![MEASURE], None));
+        assert_eq!(tab.page.facts.moment.is_past, was_past);
+
+        // The next replay has its own origin.
+        tab.send(Input::Close(MEASURE));
+        tab.replay(ReplayInput::Open);
+        leave(&mut tab);
+        assert_eq!(tab.layers(), []);
+    }
+}
+
+#[test]
+fn a_replay_that_is_no_longer_recorded_opens_no_other() {
+    let mut tab = Tab::loaded();
     tab.write();
     tab.wait(500);
-    assert_eq!(
-        (tab.offered(), tab.scene(), offering_step(&tab)),
-        (Some(Topic::Write), None, Some(0))
-    );
-
-    tab.change(|page| page.facts.lesson.step = 2);
-    tab.fail_over();
-    tab.wait(500);
-    assert_eq!(
-        (tab.offered(), tab.scene(), offering_step(&tab)),
-        (Some(Topic::Election), None, Some(2))
-    );
-
-    // The same step of the next run must not offer this election.
-    tab.change(|page| page.facts.lesson.is_running = false);
-    assert_eq!(offering_step(&tab), None);
+    tab.send(Input::Open(MEASURE));
+    tab.page.lacks_recording = true;
+    tab.replay(ReplayInput::OpenElection(0.0));
+    assert_eq!((tab.layers(), tab.scene()), (vec![MEASURE], None));
 }
 
 #[test]
@@ -277,44 +219,30 @@ fn scenes_follow_each_other_only_while_the_replay_plays() {
 }
 
 #[test]
-fn news_end_a_replay_unless_the_visitor_has_chosen_it() {
+fn a_replay_ends_only_if_the_visitor_must_see_the_present() {
     let news: [(Act, bool); 4] = [
-        (Tab::fail_over, true),
-        (|tab| _ = tab.append_entry(), true),
-        (
-            |tab| tab.change(|page| page.facts.cluster.running -= 1),
-            false,
-        ),
-        (
-            |tab| tab.change(|page| page.facts.lesson.asks = true),
-            false,
-        ),
+        (Tab::fail_over, false),
+        (|tab| tab.change(|page| page.facts.running_nodes -= 1), true),
+        (|tab| tab.change(|page| page.facts.lesson.asks = true), true),
+        (Tab::write, true),
     ];
-    for (number, (happen, stays_if_chosen)) in news.into_iter().enumerate() {
-        for is_chosen in [false, true] {
-            let mut tab = Tab::loaded();
-            tab.change(|page| page.facts.lesson.is_open = true);
-            tab.fail_over();
-            tab.wait(500);
-            if is_chosen {
-                tab.replay(ReplayInput::Step(1));
-            }
-            assert!(tab.scene().is_some());
-            happen(&mut tab);
-            assert_eq!(
-                tab.scene().is_some(),
-                is_chosen && stays_if_chosen,
-                "news {number}"
-            );
-        }
+    for (number, (happen, ends)) in news.into_iter().enumerate() {
+        let mut tab = Tab::loaded();
+        tab.send(Input::Open(MEASURE));
+        tab.replay(ReplayInput::OpenElection(0.0));
+        happen(&mut tab);
+        tab.wait(500);
+        assert_eq!(tab.scene().is_none(), ends, "news {number}");
+        assert_eq!(tab.layers(), [], "news {number}");
     }
 }
 
 #[test]
 fn a_tab_that_is_reported_late_renews_the_scene_that_is_shown() {
-    let mut tab = Tab::in_lesson();
+    let mut tab = Tab::loaded();
     tab.fail_over();
     tab.wait(500);
+    tab.replay(ReplayInput::Open);
     tab.change(|page| page.facts.last_closed_tab = Some(7));
     assert_eq!(tab.scene.expect("a scene").claims, [Claim::MajorityReturns]);
 }

@@ -29,7 +29,6 @@ pub fn Buttons(
     course: Memo<Option<Place>>,
     next: Option<Experiment>,
     own_cluster: NodeRef<html::A>,
-    is_held: Memo<bool>,
     is_stalled: Memo<bool>,
 ) -> impl IntoView {
     let (phase, obstacle) = (trial.phase, trial.obstacle);
@@ -106,7 +105,7 @@ pub fn Buttons(
         Phase::Idle => may_not(),
         Phase::Asks => own_button.with(Option::is_none) && !puts.get(),
         Phase::Works => true,
-        _ => is_held.get(),
+        Phase::Announces | Phase::Explains | Phase::Over => false,
     };
     let act = move |_| match phase.get_untracked() {
         _ if trial.forth() => {}
@@ -122,7 +121,6 @@ pub fn Buttons(
             }
             Some(it) => it.remove(controls, trial.action),
         },
-        Phase::Explains if is_held.get_untracked() => {}
         Phase::Announces | Phase::Explains => trial.next(),
         Phase::Over => match (course.get_untracked(), next.get_value()) {
             (Some(place), _) => open_lesson(place.next_link(), client, shown),

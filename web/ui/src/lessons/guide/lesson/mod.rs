@@ -14,7 +14,6 @@ use crate::lessons::guide::trial::{Phase, Trial};
 use crate::lessons::guide::{GuideState, tour};
 use crate::panels::copy_link::CopyLink;
 use crate::state::live::{Client, VirtualTime};
-use crate::state::replay::Replay;
 use crate::state::shown::player::Player;
 use crate::widgets::action::ActionMessage;
 use crate::widgets::signal::set_if_changed;
@@ -41,7 +40,7 @@ pub fn Lesson(
     next: Option<Experiment>,
     begins: bool,
 ) -> impl IntoView {
-    let trial = Trial::new(player.shown, it.clone());
+    let trial = Trial::new(player, it.clone());
     // An open replay would cover the experiment.
     if untrack(|| player.shown.scene().is_some()) && !begins {
         untrack(|| player.back_to_now());
@@ -54,9 +53,10 @@ pub fn Lesson(
     let own_cluster = NodeRef::<html::A>::new();
     let phase = trial.phase;
     let count = it.steps.len();
-    let is_tour = it.id == tour::id(player.shown);
     // On a phone, another experiment takes the place of the tour that the course lists. So the course no longer offers that one.
-    let is_substitute = is_tour && player.shown.capabilities.disks && it.id != tour::WITH_TABS;
+    let is_substitute = it.id == tour::id(player.shown)
+        && player.shown.capabilities.disks
+        && it.id != tour::WITH_TABS;
     let name = StoredValue::new(format!(
         "experiment={}",
         if is_substitute {
@@ -125,10 +125,7 @@ pub fn Lesson(
         false if it.is_lesson => open_lesson(learn_link(), client, player.shown),
         false => guide.open(None, false),
     };
-    share_progress(guide, trial, runs, is_tour);
-    let replay = Replay::get();
-    // What a step has shown is told only after its replay.
-    let is_held = Memo::new(move |_| phase.get() == Phase::Explains && replay.is_due());
+    share_progress(guide, trial, runs);
     // To act at an exact moment, the page itself goes from one event to the next.
     let is_stopped = Memo::new(move |_| {
         let works = phase.get() == Phase::Works;
@@ -190,7 +187,7 @@ pub fn Lesson(
                             .into_any()
                     }
                     _ if !has_step.get() => ().into_any(),
-                    _ => view! { <Now guide is_stopped trial is_held virtual_time /> }.into_any(),
+                    _ => view! { <Now guide is_stopped trial virtual_time /> }.into_any(),
                 }}
                 <p class="obstacle" data-testid="unrecorded" hidden=move || !is_unrecorded.get()>
                     "This tab didn't record that moment. You see the present."
@@ -212,7 +209,7 @@ pub fn Lesson(
                     />
                 </p>
             </div>
-            <Buttons guide client shown=player.shown controls trial course next own_cluster is_held is_stalled />
+            <Buttons guide client shown=player.shown controls trial course next own_cluster is_stalled />
         </div>
     }
 }
@@ -240,23 +237,16 @@ fn follow_earlier_steps(trial: Trial, player: Player) -> RwSignal<bool> {
 }
 
 /// Tells the rest of the page what the experiment does, while it is open.
-fn share_progress(guide: GuideState, trial: Trial, runs: Memo<bool>, is_tour: bool) {
+fn share_progress(guide: GuideState, trial: Trial, runs: Memo<bool>) {
     let phase = trial.phase;
-    let skips_replays = trial
-        .experiment
-        .with_value(|experiment| experiment.stoppable || experiment.is_lesson);
+    let skips_replays = trial.experiment.read_value().stoppable;
     Effect::new(move |_| {
         let progress = trial.progress.read();
         let at = progress.now.as_ref().map_or("", |now| &now.at);
         let lesson = page::Lesson {
-            is_open: true,
-            is_running: runs.get(),
-            runs_by_itself: runs.get() && !trial.by_hand.get(),
             step: progress.step(),
             asks: matches!(phase.get(), Phase::Asks | Phase::Announces),
-            explains: phase.get() == Phase::Explains,
             skips_replays,
-            is_tour,
             highlighted: Control::parse_all(at),
         };
         set_if_changed(guide.lesson, lesson);

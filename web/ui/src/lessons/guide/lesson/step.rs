@@ -23,7 +23,6 @@ pub fn Now(
     guide: GuideState,
     is_stopped: Memo<bool>,
     trial: Trial,
-    is_held: Memo<bool>,
     virtual_time: VirtualTime,
 ) -> impl IntoView {
     let at = Memo::new(move |_| trial.shown());
@@ -33,9 +32,7 @@ pub fn Now(
             .with_value(|it| it.steps.get(at.get()).cloned());
         step.map(StepTexts::new).unwrap_or_default()
     });
-    let is_done = move || {
-        trial.phase.get() == Phase::Explains && !is_held.get() || trial.again.get().is_some()
-    };
+    let is_done = move || trial.phase.get() == Phase::Explains || trial.again.get().is_some();
     let now = move || trial.progress.get().now.unwrap_or_default();
     let missing = move || {
         if is_stopped.get() && !now().is_detour {
@@ -94,7 +91,20 @@ pub fn Now(
             .then(|| terms.mark(&format!("See also: {}", others.join(", ")), &others))
     };
     let replay = Replay::get();
-    let offers_replay = move || is_done() && replay.offering_step() == Some(at.get());
+    let subject = Memo::new(move |_| is_done().then(|| trial.replay_of(at.get())).flatten());
+    let replay_button = move || {
+        let subject = subject.get()?;
+        Some(view! {
+            <button
+                class=move || if step.read().is_about_replay { "watch" } else { "link" }
+                type="button"
+                data-testid="step-replay"
+                on:click=move |_| replay.send(ReplayInput::OpenSubject(subject))
+            >
+                {format!("{} in slow motion", subject.topic().verb())}
+            </button>
+        })
+    };
     view! {
         <div
             class="current-step"
@@ -130,16 +140,7 @@ pub fn Now(
                 {why}
             </p>
         </div>
-        <Show when=offers_replay>
-            <button
-                class="link"
-                type="button"
-                data-testid="step-replay"
-                on:click=move |_| replay.send(ReplayInput::Open)
-            >
-                {move || format!("{} in slow motion", replay.verb())}
-            </button>
-        </Show>
+        {replay_button}
         <p class="terms">{others}</p>
         {terms.definition()}
     }
@@ -152,6 +153,7 @@ struct StepTexts {
     predict: String,
     words: String,
     has_button: bool,
+    is_about_replay: bool,
     terms: Vec<&'static str>,
 }
 
@@ -159,6 +161,7 @@ impl StepTexts {
     fn new(step: Step) -> Self {
         Self {
             has_button: !step.button.is_empty(),
+            is_about_replay: step.replay,
             title: step.title,
             predict: step.predict,
             words: if step.taker == Taker::Nobody {
