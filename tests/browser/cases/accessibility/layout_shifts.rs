@@ -62,6 +62,40 @@ pub async fn nothing_jumps(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// The form and the nodes stay in their places in every frame, while nodes crash and restart.
+pub async fn a_crash_moves_nothing_on_a_phone(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.with_fingers().await?;
+    tab.on_screen(Screen::new(390, 664, false)).await?;
+    tab.press_put().await?;
+    let leader = tab.healthy(3).await?;
+    let watch = "harness.places = [];
+        const top = (id) => Math.round(document.querySelector(`[data-testid=${id}]`).getBoundingClientRect().top + scrollY);
+        const look = () => {
+          const places = ['key', 'map-open-1', 'map-open-2'].map(top).join();
+          if (harness.places.at(-1) !== places) harness.places.push(places);
+          requestAnimationFrame(look);
+        };
+        look()";
+    tab.execute(watch).await?;
+    let follower = leader % 3 + 1;
+    for (verb, id, badge) in [
+        ("crash", leader, "degraded"),
+        ("crash", follower, "NoQuorum"),
+        ("start", follower, "degraded"),
+        ("start", leader, "healthy"),
+    ] {
+        tab.press(&format!("map-open-{id}")).await?;
+        tab.press(&format!("map-menu/{verb}-{id}")).await?;
+        tab.shows_badge(badge).await?;
+        tab.picture(&format!("phone-{verb}-{badge}")).await?;
+    }
+    let places: Vec<String> = tab.query("return harness.places").await?;
+    ensure!(places.len() == 1, "{places:?}");
+    tab.until("the('key').getBoundingClientRect().bottom + scrollY <= innerHeight")
+        .await
+}
+
 async fn events(tab: &Tab) -> Result<()> {
     let old = tab.healthy(3).await?;
     tab.call("crash", json!([old])).await?;

@@ -14,6 +14,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, axe::axe_finds_nothing).quick(),
     entry!(CHROMIUM, keyboard::keys_alone).quick(),
     entry!(CHROMIUM, layout_shifts::nothing_jumps),
+    entry!(CHROMIUM, layout_shifts::a_crash_moves_nothing_on_a_phone),
     entry!(CHROMIUM, axe::axe_finds_nothing_elsewhere).quick(),
     entry!(CHROMIUM, screens::experiment_on_all_screens),
     entry!(CHROMIUM, layout::fit_for_fingers),

@@ -56,7 +56,7 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
 
     // Damage a node's log, then replace the node.
     tab.press("stop-2").await?;
-    tab.succeeds("map-told").await?;
+    tab.says("map-role-2", "stopped").await?;
     tab.press("damage-wal-2").await?;
     tab.press("confirm-damage-wal-2").await?;
     tab.has_event("corrupted", Some(2)).await?;

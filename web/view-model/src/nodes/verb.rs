@@ -65,9 +65,13 @@ impl Verb {
         }
     }
 
-    /// Says that it has succeeded. This stays on the page, so it must not describe the present.
+    /// Says that it has succeeded. This stays on the page, so it must not describe the present. It is empty if the node's
+    /// card shows the result, because a notice takes room from the map on a phone.
     pub fn done(self, id: u64) -> String {
-        format!("Node {id}{}.", self.words().done)
+        match self.words().done {
+            "" => String::new(),
+            done => format!("Node {id}{done}."),
+        }
     }
 
     fn words(self) -> Words {
@@ -76,31 +80,31 @@ impl Verb {
                 "Crash",
                 "crash",
                 "Ends at once. Its memory is lost, its disk is kept.",
-                " was crashed",
+                "",
             ),
             Self::Stop => (
                 label!(shut_down),
                 "stop",
                 "Ends cleanly, after its current disk write.",
-                " was shut down",
+                "",
             ),
             Self::Start => (
                 "Restart",
                 "start",
                 "Starts again with what is on its disk.",
-                " was restarted",
+                "",
             ),
             Self::Pause => (
                 "Pause",
                 "pause",
                 "Freezes, like a long garbage collection.",
-                " was paused",
+                "",
             ),
             Self::Resume => (
                 "Resume",
                 "resume",
                 "Continues from where it was frozen.",
-                " was resumed",
+                "",
             ),
             Self::OpenTab => (
                 "Move it to a new tab",
