@@ -10,9 +10,12 @@ pub async fn an_old_leader_offers_a_write(case: &Case) -> Result<()> {
     tab.fill("value", "Oslo").await?;
     let offer = format!("card-put-here-{old}");
     ensure!(!tab.has(&offer).await?);
+    let index = tab.agreement(3).await?.applied + 1;
     tab.isolate(old, 3).await?;
     tab.press(&offer).await?;
-    tab.says("result", &format!("Only node {old} has it"))
+    let copy = format!("LogCopy {{ node: {old}, index: {index} }}");
+    let held = format!("Open(Held {{ copies: [{copy}], is_only: true");
+    tab.claims("result", &format!("Failed TIMEOUT outcome={held}"))
         .await?;
     tab.picture("old-leader").await?;
     tab.press(&format!("card-reconnect-{old}")).await?;
