@@ -175,15 +175,16 @@ const undo = async (restore) => {
  * @param {object} how
  * @param {string} how.title
  * @param {string} [how.takes] The id of a portable experiment. If it is under way in another tab, this tab takes it over.
+ * @param {boolean} how.isEndurance Whether it is the endurance run, whose crashes get no rows in *What happened*.
  * @param {() => void} how.stop Ends `run`, because another tab has taken over.
  * @param {() => Promise<void>} how.restore As for `mend`.
  * @returns {Promise<T>}
  */
-export const alone = async (run, { title, takes, stop, restore }) => {
+export const alone = async (run, { title, takes, isEndurance, stop, restore }) => {
   if (!isSimulated()) await learnCluster();
   const isPortable = takes !== undefined;
   const steal = isPortable && canTake(takes);
-  const activityId = await activity().begin(String(title), isPortable, steal);
+  const activityId = await activity().begin(String(title), isPortable, steal, isEndurance);
   let isOver = false;
   let turn = Infinity;
   let renewing;

@@ -173,7 +173,7 @@ globalThis.tabraftExperiments = {
     running?.stop();
     const mine = (running = new Guidance());
     const how = { byItself: Boolean(byItself), options, paced, reloaded, canMove: Boolean(experiment.portable && paced && !byItself && canMove()) };
-    const tab = { title: experiment.title, takes: how.canMove ? id : undefined, stop: () => mine.stop(), restore };
+    const tab = { title: experiment.title, takes: how.canMove ? id : undefined, isEndurance: id === "endurance", stop: () => mine.stop(), restore };
     const variant = (!isSimulated() && FOR_REAL_NODES.get(experiment)) || (() => experiment);
     isScripted = experiment.scripted;
     const outcome = ended.then(() => alone(async (turn) => run(await variant(), how, tell, mine, turn), tab));

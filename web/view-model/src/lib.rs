@@ -4,6 +4,7 @@
 //! - [`history`] is what the page has seen, and [`run`] saves that as a file. [`run::trace`] makes
 //!   a run from the lines of another Raft. [`replay`] turns an election or a write into scenes.
 //! - [`navigation`] is the state machine that decides what is open, and when a replay starts.
+//! - [`results`] is the state machine of the list *What happened*.
 //! - [`schedule`] says when updates are drawn.
 //! - [`text`] has what all panels use to write and read words and numbers, and
 //!   [`term_colours`] their colours for terms.
@@ -29,6 +30,7 @@ pub mod paper;
 pub mod prediction;
 pub mod replay;
 pub mod reset;
+pub mod results;
 pub mod run;
 pub mod schedule;
 pub mod sent_writes;

@@ -6,6 +6,7 @@ use tabraft_browser_tests::etcd::Trio;
 use tabraft_browser_tests::operations::{Operations, history};
 use tabraft_browser_tests::prelude::*;
 
+use crate::views::results::has_row;
 /// The maximum number of steps of the linearizability checker.
 const WORK_MAX: u64 = 20_000_000;
 
@@ -221,6 +222,9 @@ pub async fn etcd_member_killed(case: &Case) -> Result<()> {
     let node = format!("node-{}/problem", first + 1);
     tab.says(&node, &trio.url(first)).await?;
     goes_on(&operations, 100).await?;
+    has_row(&tab, &format!("nodes: [{}], how: Silent", first + 1)).await?;
+    has_row(&tab, "Unknown [Elected").await?;
+    tab.picture("results-etcd").await?;
     trio.run(first)?;
     let second = trio.healthy().await?;
     tab.shows_badge("healthy").await?;

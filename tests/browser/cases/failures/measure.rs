@@ -5,6 +5,8 @@ use std::time::Duration;
 use crate::header::Header;
 use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
+
+use crate::views::results::{self, has_row};
 use tabraft_browser_tests::processes;
 use tabraft_browser_tests::runner::number_from;
 
@@ -185,6 +187,9 @@ pub async fn from_a_failover_to_its_rows(case: &Case) -> Result<()> {
     tab.press("measure-start").await?;
     tab.succeeds("measure-told").await?;
     ensure!(tab.settings().await? == settings);
+    has_row(&tab, "Series(Measurement) [Ended]").await?;
+    let kinds = Vec::from_iter(results::rows(&tab).await?.into_iter().map(|row| row.kind));
+    ensure!(kinds == ["down", "series"], "{kinds:?}");
     tab.says("group-title", "crash cost").await?;
     tab.says("group-answer", "of 5 trials").await?;
     tab.bring_axe().await?;

@@ -3,8 +3,9 @@
 use std::process::Command;
 
 use crate::header::Header;
-use model::api::notice::Cause;
 use tabraft_browser_tests::prelude::*;
+
+use crate::views::results::has_row;
 use view_model::summary::Absence;
 
 /// After a reload, the data is still there, and writes work.
@@ -37,9 +38,8 @@ pub async fn reload(case: &Case) -> Result<()> {
         "the replicas were opened {epochs:?} times instead of 4"
     );
     tab.call("partition", json!([[[1], [2, 3]]])).await?;
-    tab.shows_notices(&[]).await?;
     tab.reload().await?;
-    tab.shows_notices(&[Cause::LinksHealed]).await?;
+    has_row(&tab, "HealedByReload").await?;
     tab.healthy(3).await.map(drop)
 }
 
@@ -312,8 +312,7 @@ pub async fn events_list_pauses_and_stops(case: &Case) -> Result<()> {
 pub async fn a_tab_for_one_node_says_that_a_reload_healed_the_links(case: &Case) -> Result<()> {
     let tab = case.open("main", "&host=1").await?;
     tab.call("partition", json!([[[1], [2, 3]]])).await?;
-    tab.shows_notices(&[]).await?;
     tab.reload().await?;
-    tab.shows_notices(&[Cause::LinksHealed]).await?;
+    has_row(&tab, "HealedByReload").await?;
     Ok(())
 }

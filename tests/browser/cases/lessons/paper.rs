@@ -204,7 +204,7 @@ pub async fn differences_are_told(case: &Case) -> Result<()> {
     deliver(&tab, 1).await?;
     tab.claims("refusals", &format!("LeaderIsAlive({new})"))
         .await?;
-    tab.claims("differences", "Lease").await.map(drop)
+    tab.says("refusals", "section 6").await.map(drop)
 }
 
 /// A node campaigns only when its disk says that the change of members is committed. One press must be enough.
@@ -287,6 +287,10 @@ pub async fn copy_keeps_commit_index(case: &Case) -> Result<()> {
 pub async fn retry_is_told(case: &Case) -> Result<()> {
     let tab = case.open("main", "&engine=sim").await?;
     let old = tab.healthy(3).await?;
+    // The client opens its session with its first write.
+    tab.press("put").await?;
+    tab.shows_write().await?;
+    ensure!(!tab.has("retry").await?, "an ordinary write has a remark");
     tab.call("time", json!([{ "plays": false }])).await?;
     tab.press("put").await?;
     order(&tab, old, &format!("crash-{old}")).await?;
@@ -295,7 +299,7 @@ pub async fn retry_is_told(case: &Case) -> Result<()> {
     tab.put("next", "1").await?;
     tab.call("start", json!([old])).await?;
     tab.says(&format!("log-{old}"), "next = 1").await?;
-    tab.claims("differences", "Retry").await.map(drop)
+    tab.claims("retry", "Retry").await.map(drop)
 }
 
 /// Makes the pictures of docs/teaching.md.

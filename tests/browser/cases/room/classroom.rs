@@ -1,6 +1,8 @@
 //! Separate browsers form one cluster through `tabraft --share`.
 
 use tabraft_browser_tests::prelude::*;
+
+use crate::views::results::has_row;
 use tabraft_browser_tests::room::{HOST, Room, with_room};
 
 const LOCAL: &str = "127.0.0.1";
@@ -53,6 +55,10 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
             .await?;
         teacher.call("start", json!([4])).await?;
         teacher.agreement(3).await?;
+        for device in [&teacher, &phone] {
+            has_row(device, "nodes: [4], how: Ended(Crashed)").await?;
+            has_row(device, "Restarted { node: 4").await?;
+        }
         ensure!(phone.hosts(4).await? && !teacher.hosts(4).await?);
 
         teacher.call("transferLeader", json!([4])).await?;

@@ -236,7 +236,7 @@ pub async fn a_follower_needs_a_snapshot(case: &Case) -> Result<()> {
         .await?;
     tab.press("help").await?;
     tab.claims("installed", &format!("node={follower}")).await?;
-    tab.press("installed-close").await?;
+    tab.press("results-clear").await?;
     tab.until("!the('installed')").await?;
     tab.press(&format!("map-open-{leader}")).await?;
     tab.press(&format!("keep-entries-{leader}")).await?;

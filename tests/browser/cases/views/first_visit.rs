@@ -37,8 +37,8 @@ pub async fn first_visit(case: &Case) -> Result<()> {
     tab.press("help").await?;
     tab.agreement(3).await?;
     let crash = began.elapsed();
-    // The result of the failover takes the place of the guide.
-    tab.press("failover-close").await?;
+    // The list of results takes the place of the welcome.
+    tab.press("results-clear").await?;
 
     // The button starts the experiment, wherever that is on the page.
     for screen in [Screen::new(1280, 800, false), Screen::new(390, 800, false)] {

@@ -18,6 +18,7 @@ pub mod next_steps;
 pub mod node_menu;
 pub mod page_states;
 pub mod replica_differences;
+pub mod results;
 pub mod same_moment;
 pub mod timeline;
 pub mod write_outcomes;
@@ -73,7 +74,24 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, first_visit::failover_before_the_first_frame),
     entry!(CHROMIUM, first_visit::panels_are_built_when_opened),
     entry!(CHROMIUM of BOTH, first_visit::settings_kept),
-    entry!(CHROMIUM, navigation::an_old_result_does_not_return),
+    entry!(CHROMIUM of ALL, results::two_failovers_are_compared).quick(),
+    entry!(CHROMIUM, results::a_remark_stays_in_its_row).quick(),
+    entry!(
+        CHROMIUM,
+        results::a_recovery_from_a_damaged_snapshot_is_listed
+    )
+    .quick(),
+    entry!(CHROMIUM, results::no_note_names_an_old_snapshot),
+    entry!(CHROMIUM of BOTH, results::another_tab_sees_the_leaders_tab_close).quick(),
+    entry!(CHROMIUM, results::a_new_member_is_listed),
+    entry!(CHROMIUM, results::the_list_stays_bounded),
+    entry!(
+        CHROMIUM,
+        results::the_list_follows_a_simulation_and_its_recording
+    )
+    .quick(),
+    entry!(CHROMIUM, results::rows_stay_under_the_pointer_and_the_focus),
+    entry!(CHROMIUM, results::the_list_fits_every_screen).quick(),
     entry!(CHROMIUM of BOTH, navigation::escape_works_in_a_nodes_view),
     entry!(CHROMIUM, navigation::scripts_highlight_their_controls).quick(),
     entry!(CHROMIUM of ALL, write_outcomes::a_replaced_write_is_discarded).quick(),

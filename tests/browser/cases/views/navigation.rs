@@ -1,23 +1,8 @@
-//! What the page opens, closes, highlights and announces. The rules themselves have native tests in `view-model`.
+//! What the page opens, closes and highlights. The rules themselves have native tests in `view-model`.
 
 use tabraft_browser_tests::prelude::*;
 
 use crate::lessons::guided::begin;
-
-/// A failover isn't announced a second time when the snapshot that replaced it is no longer news.
-pub async fn an_old_result_does_not_return(case: &Case) -> Result<()> {
-    let tab = case.open_healthy(3, "&tick_ms=200").await?;
-    let old = tab.healthy(3).await?;
-    tab.call("crash", json!([old])).await?;
-    tab.until("the('failover')").await?;
-    tab.call("start", json!([old])).await?;
-    let new = tab.add_node(None, false).await?;
-    tab.claims("installed", &format!("node={new}")).await?;
-    tab.call("removeNode", json!([new])).await?;
-    tab.until("!the('installed')").await?;
-    ensure!(!tab.has("failover").await?, "the old failover is back");
-    Ok(())
-}
 
 /// Escape closes the menu of a node's view even if nothing has the focus.
 pub async fn escape_works_in_a_nodes_view(case: &Case) -> Result<()> {

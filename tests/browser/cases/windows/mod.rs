@@ -4,10 +4,10 @@ mod moves;
 mod screens;
 mod suggestions;
 
-use crate::header::Header;
-use model::api::notice::Cause;
 use tabraft_browser_tests::entry;
 use tabraft_browser_tests::prelude::*;
+
+use crate::views::results::has_row;
 use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry};
 
 pub const CASES: &[Entry] = &[
@@ -106,7 +106,7 @@ pub async fn side_by_side(case: &Case) -> Result<()> {
     last.press(&format!("card-start-{leader}")).await?;
     last.healthy(3).await?;
     last.claims("counter", "on=false").await?;
-    last.shows_notices(&[Cause::CounterStopped]).await?;
+    has_row(&last, "CounterStopped").await?;
     last.until("!/host=|view=/.test(location.search) && !window.name && !the('bring-back')")
         .await
 }

@@ -48,8 +48,7 @@ pub async fn hung_disk_keeps_only_its_node_in_a_window(case: &Case) -> Result<()
     hang_disk(&page, stuck).await?;
     page.press("bring-back").await?;
     are_closed(case, &windows).await?;
-    page.shows_notices(&[Cause::CounterStopped, Cause::Start(stuck)])
-        .await?;
+    page.shows_notices(&[Cause::Start(stuck)]).await?;
     page.says("notices", "its disk hangs").await?;
     page.sees("the other nodes to run here", |status| {
         Ok((status.nodes.iter()).all(|node| node.here == (node.id != stuck)))
@@ -65,7 +64,7 @@ pub async fn hung_disk_keeps_only_its_node_in_a_window(case: &Case) -> Result<()
     stuck_window.claims("help", "RepairDisks").await?;
     stuck_window.press("help").await?;
     are_closed(case, &[stuck_window]).await?;
-    page.shows_notices(&[Cause::CounterStopped]).await?;
+    page.shows_notices(&[]).await?;
     page.healthy(3).await?;
     ensure!(page.hosts(stuck).await?, "node {stuck} has not arrived");
     Ok(())
@@ -153,7 +152,7 @@ pub async fn frozen_tab_keeps_only_its_node(case: &Case) -> Result<()> {
     signal(renderer, "CONT")?;
     outcome?;
     are_closed(case, &[window]).await?;
-    page.shows_notices(&[Cause::CounterStopped]).await?;
+    page.shows_notices(&[]).await?;
     page.sees("node 2 to return", |status| Ok(status.node(2)?.here))
         .await
         .map(drop)

@@ -2,9 +2,9 @@
 
 use super::{are_closed, counts_on, open_all, open_window};
 use crate::header::Header;
-use model::api::notice::Cause;
 use tabraft_browser_tests::prelude::*;
 
+use crate::views::results::has_row;
 /// Afterwards, all windows suggest the next experiment, also the one that was reopened.
 pub async fn four_presses_show_a_failover(case: &Case) -> Result<()> {
     let page = case.open_at(&case.server.page("")).await?;
@@ -78,6 +78,7 @@ pub async fn closed_windows_leave_no_setting_unmentioned(case: &Case) -> Result<
     windows[0].says("outside", "Cut off").await?;
     windows[0].press("outside-bring-back").await?;
     are_closed(case, &windows).await?;
-    page.shows_notices(&[Cause::CounterStopped, Cause::CheckQuorumOff])
-        .await
+    page.shows_notices(&[]).await?;
+    has_row(&page, "check_quorum=off").await?;
+    has_row(&page, "CounterStopped").await
 }

@@ -28,6 +28,7 @@ pub fn install(api: &Api) {
         let kind = Kind::Experiment {
             title: args.text(0, "title")?,
             is_portable: args.0.get(1).is_truthy(),
+            is_endurance: args.0.get(3).is_truthy(),
         };
         let takes_over = args.0.get(2).is_truthy();
         let guard = if takes_over {

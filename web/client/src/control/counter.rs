@@ -93,9 +93,6 @@ impl Counter {
     /// Switches it on or off for all tabs.
     pub async fn switch(&'static self, is_on: bool) -> Result<(), ApiError> {
         self.change(&|ledger| ledger.switch(is_on)).await?;
-        if is_on {
-            self.peers.page.notices.remove_cause(Cause::CounterStopped);
-        }
         spawn_local(self.tick());
         Ok(())
     }

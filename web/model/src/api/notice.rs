@@ -18,7 +18,6 @@ pub enum Cause {
     /// The browser had a cluster of this name, and its data is gone.
     LostCluster,
     AllStopped,
-    LinksHealed,
     /// The simulation has refused a command or a run.
     Refused,
     /// A simulated cluster has broken a guarantee.
@@ -31,10 +30,6 @@ pub enum Cause {
     Room,
     /// *Keep writing* has no ledger or no timer.
     Counter,
-    /// Going back to one page has switched *Keep writing* off.
-    CounterStopped,
-    /// The windows' experiment with two leaders switches check quorum off, and the windows were closed in that state.
-    CheckQuorumOff,
     /// This member could not be started.
     Start(u64),
 }

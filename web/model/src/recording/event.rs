@@ -3,6 +3,8 @@
 
 mod codes;
 
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 
 pub use self::codes::{EventCode, EventKind};
@@ -10,7 +12,7 @@ use crate::api::faults::{DiskFault, FaultyLink, Stored};
 use crate::api::status::Role;
 use crate::archive::ArchiveState;
 use crate::settings::{Setting, labels};
-use crate::{ApiError, Code};
+use crate::{ApiError, Code, label};
 
 /// Something that happened to a node, or in a page.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -123,6 +125,10 @@ pub enum Occurrence {
         nodes: Vec<u64>,
         index: u64,
     },
+    /// Going back to one page has switched *Keep writing* off.
+    CounterStopped,
+    /// The links were faulty before this tab's reload, and no other tab has kept their faults.
+    HealedByReload,
 }
 
 /// An event. Events are in the order in which this tab received them.
@@ -150,6 +156,9 @@ pub struct Event {
     /// Only for the kind `problem`; missing in saved runs.
     #[serde(skip)]
     pub problem_code: Option<Code>,
+    /// What the sentence says, as typed data. Missing in saved runs.
+    #[serde(skip)]
+    pub what: Option<Arc<Occurrence>>,
 }
 
 /// How long a node took to continue from its disk, in milliseconds.
@@ -181,6 +190,7 @@ impl Event {
                 Occurrence::Disk(fault) => Some(*fault),
                 _ => None,
             },
+            what: Some(Arc::new(what.clone())),
         }
     }
 }
@@ -202,8 +212,8 @@ impl Occurrence {
             Self::Disk(_) | Self::Wiped { .. } | Self::Corrupted { .. } | Self::Archive(_) => {
                 EventKind::Disk
             }
-            Self::Links { .. } => EventKind::Link,
-            Self::Configured(_) => EventKind::Page,
+            Self::Links { .. } | Self::HealedByReload => EventKind::Link,
+            Self::Configured(_) | Self::CounterStopped => EventKind::Page,
             Self::Endpoint {
                 problem: Some(_), ..
             }
@@ -235,7 +245,8 @@ impl Occurrence {
             Self::Disk(_) => EventCode::Disk,
             Self::Wiped { .. } => EventCode::Wiped,
             Self::Corrupted { .. } => EventCode::Corrupted,
-            Self::Links { .. } => EventCode::Links,
+            Self::Links { .. } | Self::HealedByReload => EventCode::Links,
+            Self::CounterStopped => EventCode::CounterStopped,
             Self::Configured(_) => EventCode::Configured,
             Self::Endpoint { .. } => EventCode::Endpoint,
             Self::Problem(_) => EventCode::Problem,
@@ -384,6 +395,13 @@ impl Occurrence {
                 let changes: Vec<String> = changes.collect();
                 format!("Settings changed: {}.", changes.join(", "))
             }
+            Self::CounterStopped => concat!(
+                "Going back to one page switched “",
+                label!(keep_writing),
+                "” off."
+            )
+            .to_owned(),
+            Self::HealedByReload => "All links were healed when this page loaded.".to_owned(),
             Self::Endpoint { sentence, .. } => sentence.clone(),
             Self::Problem(error) => error.message.clone(),
         }

@@ -20,6 +20,8 @@ pub enum Kind {
     Experiment {
         title: String,
         is_portable: bool,
+        /// Whether it is the endurance run, which crashes nodes again and again.
+        is_endurance: bool,
     },
     Load,
     SpeedTest,
@@ -34,6 +36,7 @@ impl Kind {
         Self::Experiment {
             title: String::new(),
             is_portable: false,
+            is_endurance: false,
         },
         Self::Load,
         Self::SpeedTest,

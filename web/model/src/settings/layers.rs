@@ -156,6 +156,11 @@ impl Layers {
         &self.parameters
     }
 
+    /// When a visitor last changed a setting, in any tab, in Unix milliseconds. 0 if this tab knows of no change.
+    pub fn changed_ms(&self) -> f64 {
+        self.changes.newest() as f64
+    }
+
     /// What to store for the next visit.
     pub fn to_store(&self) -> Change {
         Settings::default().less(&self.cluster())

@@ -11,6 +11,7 @@ use crate::data::write::Write;
 use crate::data::write::counter::Counter;
 use crate::data::write::judge::Verdict;
 use crate::experiments::measure::Measuring;
+use crate::experiments::results::ResultList;
 use crate::lessons::guide::Guide;
 use crate::lessons::narrator::Narrator;
 use crate::lessons::puzzle::PuzzlePanel;
@@ -61,11 +62,22 @@ pub fn Column(
             {(capabilities.control && !shown.is_puzzle)
                 .then(|| {
                     view! {
-                        <Guide guide client controls player virtual_time summary marked>
+                        <Guide guide client controls player virtual_time summary marked measuring>
                             <Later or=move || replay.is_on()>
                                 <Narrator shown guide />
                             </Later>
                         </Guide>
+                    }
+                })}
+            {(!capabilities.control)
+                .then(|| {
+                    view! {
+                        <aside class="guide only-results" aria-label="Results">
+                            <Later>
+                                <ResultList results=controls.results player measuring />
+                            </Later>
+                            <p class="hint">"Elections, members that stop answering, and writes without an answer will be listed here."</p>
+                        </aside>
                     }
                 })}
             <div class="data-panel">

@@ -10,6 +10,7 @@ use crate::panels::room;
 use crate::state::live;
 use crate::state::live::{Client, Live, Reports, updates};
 use crate::state::navigation::Navigation;
+use crate::state::results::Results;
 use crate::state::shown::Shown;
 use crate::state::shown::player::Player;
 use crate::state::unanswered::UnansweredWrites;
@@ -40,7 +41,8 @@ impl AppState {
         let (live, reports) = (Live::new(&cluster), Reports::new(&cluster));
         let shown = Shown::new(live, client.capabilities(), reports.settings);
         let player = Player::new(client, shown);
-        let controls = Controls::new(client, live, reports);
+        UnansweredWrites::provide(client);
+        let controls = Controls::new(client, live, reports, Results::follow(client, live));
         let guide = GuideState::default();
         guide.experiment.set(cluster.page.settings().experiment);
         updates::subscribe(cluster, live, reports, move || player.forget_past());
@@ -52,7 +54,6 @@ impl AppState {
             acted: Trigger::new(),
         });
         provide_context(Situation(Memo::new(move |_| live.situation())));
-        UnansweredWrites::provide(client);
 
         let room = cluster.room().map(|_| room::follow(client));
         focus::keep(live.status);

@@ -26,12 +26,17 @@ pub fn about_link(client: Client) -> String {
     )
 }
 
-/// Copies the link and also shows it, because a browser may refuse to copy.
-pub async fn copy(link: String) -> Said {
-    let copied = match write_text(&link) {
+/// Puts text on the clipboard. Returns whether the browser has allowed that.
+pub async fn copy_text(text: &str) -> bool {
+    match write_text(text) {
         Ok(copying) => JsFuture::from(copying).await.is_ok(),
         Err(_) => false,
-    };
+    }
+}
+
+/// Copies the link and also shows it, because a browser may refuse to copy.
+pub async fn copy(link: String) -> Said {
+    let copied = copy_text(&link).await;
     let sentence = if copied { "Copied:" } else { "Copy this link:" };
     let warning =
         (link.len() > address::LINK_MAX).then_some("Mail and chats may cut a link this long. ");

@@ -4,11 +4,13 @@
 //! - [`shown`]: the moment that is shown, and nothing else. Its `player` chooses that moment.
 //! - [`navigation`]: what is open, highlighted or announced; [`replay`]: slow motion
 //! - [`choice`]: which node a form asks
+//! - [`results`]: the rows of the list *What happened*
 //! - [`unanswered`]: the visitor's writes that got no answer
 
 pub mod choice;
 pub mod live;
 pub mod navigation;
 pub mod replay;
+pub mod results;
 pub mod shown;
 pub mod unanswered;

@@ -255,6 +255,7 @@ mod tests {
             code: None,
             recovery: None,
             problem_code: None,
+            what: None,
             fault: None,
         }
     }

@@ -22,6 +22,10 @@ pub struct Points {
     /// Their times ascend, so a time names one point.
     all: VecDeque<Point>,
     pub lanes: Lanes,
+    /// The earliest moment at which a point was added or removed since [`Self::take_changed_ms`].
+    changed_ms: Option<f64>,
+    /// The time of the last point that was dropped to make room.
+    dropped_ms: Option<f64>,
 }
 
 impl Points {
@@ -32,6 +36,20 @@ impl Points {
     /// The time of the last point, or 0.
     pub fn last_ms(&self) -> f64 {
         self.all.back().map_or(0.0, |last| last.at_ms)
+    }
+
+    /// From which moment on the points have changed since the last call. Dropping the oldest ones doesn't count.
+    pub fn take_changed_ms(&mut self) -> Option<f64> {
+        self.changed_ms.take()
+    }
+
+    fn note_change(&mut self, at_ms: f64) {
+        self.changed_ms = Some(self.changed_ms.map_or(at_ms, |known| known.min(at_ms)));
+    }
+
+    /// Up to which moment points were dropped to make room, or minus infinity.
+    pub fn dropped_ms(&self) -> f64 {
+        self.dropped_ms.unwrap_or(f64::NEG_INFINITY)
     }
 
     /// How many points there are up to a moment.
@@ -102,7 +120,8 @@ impl Points {
 
     pub fn keep_newest(&mut self, count: usize) {
         if self.all.len() > count {
-            self.all.drain(..self.all.len() - count);
+            let dropped = self.all.drain(..self.all.len() - count);
+            self.dropped_ms = dropped.last().map(|point| point.at_ms);
             self.lanes.forget_before(self.all[0].at_ms);
         }
     }
@@ -137,6 +156,7 @@ impl Points {
             }),
             None => self.lanes.apply(&point),
         }
+        self.note_change(point.at_ms);
         self.all.push_back(point);
         super::folding::fold(&mut self.all);
     }
@@ -164,6 +184,9 @@ impl Points {
     /// Takes out everything from a moment on.
     pub fn rewind(&mut self, to_ms: f64) -> VecDeque<Point> {
         self.lanes.rewind(to_ms);
+        self.note_change(to_ms);
+        // A simulation records that time again.
+        self.dropped_ms = self.dropped_ms.filter(|_| self.count_until(to_ms) > 0);
         self.all
             .split_off(self.all.partition_point(|point| point.at_ms < to_ms))
     }

@@ -63,8 +63,7 @@ pub fn headline(
         )),
         Badge::Degraded => {
             let failover = failover.filter(|failover| failover.winner == status.leader)?;
-            let result = failover.sentence(is_back)?;
-            Some(format!("{} {result}", failover.cause()?))
+            failover.sentences(is_back)
         }
         Badge::Healthy if !guests.is_empty() && members.len() == 2 => Some(format!(
             "{} restarted here, because a majority needs both nodes.",

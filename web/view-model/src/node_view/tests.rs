@@ -190,6 +190,7 @@ fn a_step_down_is_explained_only_by_complete_reports() {
             recovery: None,
             fault: None,
             problem_code: None,
+            what: None,
         }));
         leadership.end(node, events.iter())
     };

@@ -6,8 +6,7 @@
 mod claim;
 pub mod election;
 pub mod failover;
-pub mod hung_disk;
-mod outage;
+pub(crate) mod outage;
 pub mod write;
 
 use std::collections::BTreeMap;

@@ -50,18 +50,10 @@ pub fn partial_cut(history: &History, candidate: u64, began_ms: f64) -> Option<S
 
 /// When a majority last came together between the loss of a leader and the next victory. `None` if there always was one.
 pub fn majority_returns(history: &History, lost_ms: f64, won_ms: f64) -> Option<f64> {
-    let has_majority = |at_ms| {
-        with_facts(history, at_ms, |facts| {
-            facts
-                .running
-                .iter()
-                .any(|node| facts.reaches_majority(node))
-        })
-    };
     changes(history, won_ms.next_down())
         .map(|point| point.at_ms)
         .take_while(|at_ms| *at_ms > lost_ms)
-        .find(|at_ms| has_majority(*at_ms) && !has_majority(at_ms.next_down()))
+        .find(|at_ms| has_majority(history, *at_ms) && !has_majority(history, at_ms.next_down()))
 }
 
 /// The faults and repairs from a moment back to the last victory.
@@ -78,8 +70,22 @@ fn changes(history: &History, until_ms: f64) -> impl Iterator<Item = &Point> {
         })
 }
 
+/// Whether any running voter reaches a majority.
+pub fn has_majority(history: &History, at_ms: f64) -> bool {
+    with_facts(history, at_ms, |facts| {
+        let mut running = facts.running.iter();
+        running.any(|node| facts.reaches_majority(node))
+    })
+}
+
+pub fn reaches_majority(history: &History, id: u64, at_ms: f64) -> bool {
+    with_facts(history, at_ms, |facts| {
+        facts.quorum.is_majority(&facts.reached(id))
+    })
+}
+
 /// The leader that can commit.
-fn leader_at(history: &History, at_ms: f64) -> Option<u64> {
+pub fn leader_at(history: &History, at_ms: f64) -> Option<u64> {
     with_facts(history, at_ms, |facts| {
         let able = facts.leaders().filter(|leader| facts.can_commit(leader));
         Some(able.max_by_key(|leader| leader.term)?.id)

@@ -144,7 +144,7 @@ impl Script {
         self.add(2, What::Became, |it| it.role = Role::Leader);
     }
 
-    fn end_leader(&mut self, how: Ending) {
+    pub fn end_leader(&mut self, how: Ending) {
         self.add(1, What::Ended(Ending::Unknown), |_| {});
         // The page learns how only later.
         self.history.add_points(vec![Point::new(
@@ -608,13 +608,15 @@ fn failover_after(events: &[(u64, What)]) -> String {
     script.detail = Some(Detail::Campaign(CampaignCause::Timeout));
     script.elect(3);
     let result = failover::Failover::new(&election::scenes(&script.history)).unwrap();
-    let (time, words) = result.headline();
-    format!(
-        "{} {} {}",
-        result.cause().unwrap(),
-        time.map_or(words.clone(), |time| format!("{time} {words}.")),
-        result.explanation().unwrap()
-    )
+    let reason = if result.lacked_majority() {
+        " It waited for a majority."
+    } else {
+        ""
+    };
+    match result.loss().zip(result.shown_time()) {
+        Some((loss, time)) => format!("{loss}. {time} until node 2 took over.{reason}"),
+        None => "No loss is recorded.".to_owned(),
+    }
 }
 
 #[test]
@@ -642,12 +644,12 @@ fn an_outage_is_timed_from_its_cause() {
     assert_eq!(
         results.map(failover_after),
         [
-            "Node 1 crashed. 11.01 s until node 2 took over. No leader could be elected until a majority was back.",
-            "Node 1 lost its majority. 31.01 s until node 2 took over. No leader could be elected until a majority was back.",
-            "Node 1 was cut off from nodes 2 and 3. 21.01 s until node 2 took over. No leader could be elected until a majority was back.",
-            "Node 1 was paused. 11.01 s until node 2 took over. Node 2's election timeout ran out.",
-            "Node 1 was cut off from nodes 2 and 3. 1.01 s until node 2 took over. Node 2's election timeout ran out.",
-            "Node 2 heard from no leader. Node 2 won term 3. Node 2's election timeout ran out.",
+            "Node 1 crashed. 11.01 s until node 2 took over. It waited for a majority.",
+            "Node 1 lost its majority. 31.01 s until node 2 took over. It waited for a majority.",
+            "Node 1 was cut off from nodes 2 and 3. 21.01 s until node 2 took over. It waited for a majority.",
+            "Node 1 was paused. 11.01 s until node 2 took over.",
+            "Node 1 was cut off from nodes 2 and 3. 1.01 s until node 2 took over.",
+            "No loss is recorded.",
         ]
     );
 }

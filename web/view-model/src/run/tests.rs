@@ -36,6 +36,7 @@ fn event(at_ms: f64, text: &str) -> Event {
         code: None,
         recovery: None,
         problem_code: None,
+        what: None,
         fault: None,
     }
 }

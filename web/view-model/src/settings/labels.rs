@@ -33,7 +33,7 @@ pub fn explanation(setting: &Setting, settings: &Settings, voters: usize) -> Str
 }
 
 /// The time between two heartbeats of an idle leader, if it sends fewer than a busy one.
-fn idle_heartbeat_ms(settings: &Settings) -> Option<u64> {
+pub(crate) fn idle_heartbeat_ms(settings: &Settings) -> Option<u64> {
     let may_idle = !settings.is_paper
         && settings.engine != Engine::Simulated
         && settings.all_links == LinkFault::default()

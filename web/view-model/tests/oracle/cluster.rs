@@ -23,7 +23,7 @@ use view_model::run::recent;
 use crate::page::{Page, Report};
 use crate::truth::{Fact, Truth};
 
-const ORIGIN_MS: f64 = 1.8e12;
+pub const ORIGIN_MS: f64 = 1.8e12;
 const REPORT_EVERY_MS: u64 = 50;
 /// How long the run goes on after the last fault.
 const AFTER_MS: u64 = 2_000;
@@ -54,7 +54,8 @@ pub struct Cluster {
     closings: BTreeMap<u64, u64>,
     next_reply: EventId,
     end_ms: u64,
-    skew_max_ms: f64,
+    /// How far a clock can be ahead.
+    pub skew_max_ms: f64,
     hosts: BTreeMap<u64, Host>,
     /// The turns that have sent the events from an id on.
     departures: BTreeMap<EventId, Vec<Cause>>,
@@ -292,6 +293,9 @@ impl Cluster {
             let own: Vec<_> = events.iter().filter(|(node, _)| *node == id).collect();
             for (_, event) in &own {
                 recorder.add_event(event);
+                if let Event::SnapshotInstalled { index } = *event {
+                    self.truth.installed.insert((id, index));
+                }
                 if let Event::Salvaged { leader, entries } = *event {
                     self.truth.salvage_attempts.insert((id, leader));
                     self.truth
@@ -306,6 +310,7 @@ impl Cluster {
                 (last.state, &last.node, last.durable) != (state, &node, durable)
             }) {
                 facts.push(Fact {
+                    at_ms: self.world.agenda.now(),
                     turn,
                     state,
                     node,
@@ -373,6 +378,9 @@ impl Cluster {
             };
             *self.closings.entry(tab).or_default() += u64::from(ending == Ending::TabClosed);
             self.truth.ended.insert((node, epoch), ending);
+            self.truth
+                .ended_ms
+                .insert((node, epoch), self.world.agenda.now());
             self.post(
                 (node, epoch),
                 &Report::LockReleased {
@@ -416,6 +424,7 @@ impl Cluster {
             let at_ms = ORIGIN_MS + self.world.agenda.now() as f64;
             let point = Point::new(at_ms, CLIENT, 0, What::Links(links.collect()));
             self.truth.cuts.push(cuts);
+            self.truth.cuts_ms.push(self.world.agenda.now());
             self.post((CLIENT, 0), &Report::Points(vec![point]));
         }
     }

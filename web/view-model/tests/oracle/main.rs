@@ -14,6 +14,7 @@ mod notes;
 mod outcomes;
 mod page;
 mod replays;
+mod results;
 mod status_line;
 mod truth;
 
@@ -59,6 +60,7 @@ fn check_with(seed: u64, is_paper: bool) -> Result<(), String> {
     for page in &cluster.pages {
         claims::check_settled(&cluster.truth, page)?;
     }
+    results::check(&cluster.truth, &cluster.pages[0], cluster.skew_max_ms)?;
     let saved = run::encode(About::default(), &cluster.pages[0].history, [].iter());
     let saved = Run::decode(&saved).map_err(|error| error.to_string())?;
     let history = match seed % 4 {
@@ -137,8 +139,10 @@ fn the_views_say_only_what_happened() {
         assert_eq!(
             views,
             [
+                "cause",
                 "detail",
                 "difference",
+                "effect",
                 "outcome",
                 "refusal",
                 "replay",

@@ -19,28 +19,36 @@ pub fn check(truth: &Truth, page: &Page) -> Result<(), String> {
             "a note claims that node {node} has {refused:?}"
         );
     }
-    for (difference, node) in differences::recent(&page.history, &page.present(), PRESENT) {
-        let facts = &truth.facts[&node];
-        let mut arrived = truth
-            .arrived
-            .iter()
-            .filter(|(message, _)| message.to == node);
-        let is_true = check_kinds!("difference": match difference {
-            Difference::PreVote => truth.reports(node).any(|node| node.role == Role::PreCandidate),
-            Difference::StepDown => facts.array_windows().any(|[old, new]| {
-                (old.node.role, new.node.role) == (Role::Leader, Role::Follower) && (old.node.term, old.turn.epoch) == (new.node.term, new.turn.epoch)
-            }),
-            Difference::NoTimeout => truth.successions.iter().any(|(id, _)| *id == node) || arrived.any(|(message, _)| message.kind == RaftKind::TimeoutNow),
-            Difference::Lease => arrived.any(|(message, at)| {
-                matches!(message.kind, RaftKind::RequestVote | RaftKind::RequestPreVote)
-                    && facts[*at..].iter().any(|fact| (fact.node.leader != 0 || fact.state == model::State::Paused) && fact.node.term < message.term)
-            }),
-            Difference::Retry => truth.requests.values().any(|nodes| nodes.len() > 1 && nodes.contains(&node)),
-            Difference::Salvage => truth.salvages.iter().any(|(id, _)| *id == node),
-        });
-        ensure!(is_true, "a note claims {difference:?} of node {node}");
+    let nodes = page.present().nodes;
+    let index = nodes.iter().map(|node| node.commit).max().unwrap_or(0);
+    if let Some(node) = differences::retry(&page.history, index) {
+        ensure!(
+            is_true_difference(truth, Difference::Retry, node)
+                && truth.replies.contains(&(node, index)),
+            "a note claims that entry {index} was sent again, to node {node}"
+        );
     }
     Ok(())
+}
+
+pub fn is_true_difference(truth: &Truth, difference: Difference, node: u64) -> bool {
+    let facts = &truth.facts[&node];
+    let mut arrived = truth
+        .arrived
+        .iter()
+        .filter(|(message, _)| message.to == node);
+    check_kinds!("difference": match difference {
+        Difference::PreVote => truth.reports(node).any(|node| node.role == Role::PreCandidate),
+        Difference::StepDown => facts.array_windows().any(|[old, new]| {
+            (old.node.role, new.node.role) == (Role::Leader, Role::Follower) && (old.node.term, old.turn.epoch) == (new.node.term, new.turn.epoch)
+        }),
+        Difference::Lease => arrived.any(|(message, at)| {
+            matches!(message.kind, RaftKind::RequestVote | RaftKind::RequestPreVote)
+                && facts[*at..].iter().any(|fact| (fact.node.leader != 0 || fact.state == model::State::Paused) && fact.node.term < message.term)
+        }),
+        Difference::Retry => truth.requests.values().any(|nodes| nodes.len() > 1 && nodes.contains(&node)),
+        Difference::Salvage => truth.salvages.iter().any(|(id, _)| *id == node),
+    })
 }
 
 /// Whether the request has arrived, and the reason was true just before or after that.

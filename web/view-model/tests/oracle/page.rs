@@ -8,6 +8,7 @@ use model::recording::point::{Ending, Point, What};
 use model::{NodeStatus, Status};
 use view_model::history::History;
 use view_model::history::moment::PRESENT;
+use view_model::results::{Input, Results};
 
 #[derive(Clone)]
 pub enum Report {
@@ -22,10 +23,11 @@ pub enum Report {
 
 pub struct Page {
     pub history: History,
+    pub results: Results,
     state: ClusterState,
     /// What its clock shows at the beginning of the run.
     origin_ms: f64,
-    delay_max_ms: u64,
+    pub delay_max_ms: u64,
     /// By the virtual time of their arrival.
     coming: BTreeMap<u64, Vec<Report>>,
     /// When the last points of each node and epoch arrive. One channel keeps its order.
@@ -36,8 +38,11 @@ impl Page {
     pub fn new(founders: u64, origin_ms: f64, rng: &mut Rng) -> Self {
         let mut state = ClusterState::default();
         state.record = ClusterRecord::new(1, founders, false);
+        let (history, mut results) = (History::default(), Results::new(None));
+        results.handle(0.0, Input::Joined, &history);
         Self {
-            history: History::default(),
+            history,
+            results,
             state,
             origin_ms,
             delay_max_ms: [2, 50, 800][rng.usize(..3)],
@@ -78,6 +83,8 @@ impl Page {
         }
         self.history
             .record(clock_ms, &self.state.status("", &[]), &[]);
+        let changed_ms = self.history.points.take_changed_ms();
+        self.results.update(&self.history, changed_ms);
     }
 
     pub fn present(&self) -> Status {

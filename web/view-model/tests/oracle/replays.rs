@@ -46,18 +46,18 @@ pub fn check(truth: &Truth, history: &History) -> Result<(), String> {
     Ok(())
 }
 
-struct Replay<'a> {
-    truth: &'a Truth,
-    history: &'a History,
+pub struct Replay<'a> {
+    pub truth: &'a Truth,
+    pub history: &'a History,
     /// Who wins or writes in which term, and the index of the write.
-    leader: u64,
-    term: u64,
-    index: u64,
+    pub leader: u64,
+    pub term: u64,
+    pub index: u64,
 }
 
 impl Replay<'_> {
     /// What a node was after its last point before a moment.
-    fn fact_at(&self, id: u64, at_ms: f64) -> &Fact {
+    pub fn fact_at(&self, id: u64, at_ms: f64) -> &Fact {
         let known = self.history.points.lanes.at(id, at_ms);
         let fact = self.truth.facts[&id]
             .iter()
@@ -67,7 +67,7 @@ impl Replay<'_> {
 
     /// Whether one of these nodes ran and reached a majority of its voters. `None` if the record doesn't place each node at
     /// that moment, or if the nodes disagree about the voters.
-    fn has_majority(&self, is_wanted: impl Fn(u64) -> bool, at_ms: f64) -> Option<bool> {
+    pub fn has_majority(&self, is_wanted: impl Fn(u64) -> bool, at_ms: f64) -> Option<bool> {
         let members = &self.fact_at(self.leader, at_ms).node.membership;
         let mut running = Vec::new();
         for &id in members.voters.iter().chain(&members.voters_outgoing) {
@@ -115,9 +115,7 @@ impl Replay<'_> {
         ensure!(
             self.has_majority(|_| true, result.won_ms) != Some(true)
                 || self.has_majority(|_| true, lost_ms.midpoint(result.won_ms)) != Some(false)
-                || result
-                    .explanation()
-                    .is_some_and(|words| words.contains("majority")),
+                || result.lacked_majority(),
             "halfway through {result:?}, there was no majority"
         );
         Ok(())

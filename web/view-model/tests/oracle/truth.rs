@@ -8,8 +8,10 @@ use model::recording::turn::Turn;
 use tabraft::wire::{Membership, RaftKind, RaftMessage, Report, Role};
 
 /// What a node really was, from a turn on.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Fact {
+    /// All times here are virtual.
+    pub at_ms: u64,
     pub turn: Turn,
     pub state: State,
     pub node: Report,
@@ -25,8 +27,12 @@ pub struct Truth {
     pub facts: BTreeMap<u64, Vec<Fact>>,
     /// By node and epoch.
     pub ended: BTreeMap<(u64, u64), Ending>,
-    /// The cut links, each time that they changed.
+    pub ended_ms: BTreeMap<(u64, u64), u64>,
+    /// The cut links, each time that they changed, and those times.
     pub cuts: Vec<Vec<(u64, u64)>>,
+    pub cuts_ms: Vec<u64>,
+    /// Nodes, each with the index of a snapshot that it got from a leader.
+    pub installed: BTreeSet<(u64, u64)>,
     /// All messages between nodes, each with whether it was lost.
     pub sent: Vec<(RaftMessage, bool)>,
     /// Those that have arrived, each with the position of its receiver's last fact.

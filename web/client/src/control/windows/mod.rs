@@ -15,9 +15,7 @@ use super::peers::Peers;
 use crate::page::{address, popup, reload};
 use browser::clock::wall_ms;
 use model::Update;
-use model::api::notice::Cause;
 use model::cluster::windows::WindowStatus;
-use model::label;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::{self, TabId};
 use model::settings::{Hosting, View};
@@ -75,9 +73,6 @@ impl Windows {
             if let Some(id) = node {
                 self.closed.borrow_mut().insert(id, tab.clone());
                 self.peers.page.updates.publish(Update::Windows);
-                if self.open.borrow().is_empty() {
-                    self.remind_of_check_quorum();
-                }
             }
         }));
         self.departure_ms
@@ -115,17 +110,6 @@ impl Windows {
             here,
             viewed: self.viewed(),
             own: self.own(),
-        }
-    }
-
-    /// The windows switch check quorum off to show two leaders. Once they are closed, nothing else would say that it is still off.
-    fn remind_of_check_quorum(&self) {
-        let page = self.peers.page;
-        if page.settings().check_quorum == Some(false) {
-            page.notices.add(
-                Cause::CheckQuorumOff,
-                concat!("Check quorum was still off when the windows were closed. You can switch it on in ", label!(settings), "."),
-            );
         }
     }
 

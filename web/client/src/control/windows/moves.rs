@@ -11,10 +11,10 @@ use crate::page::{address, popup, window};
 use browser::clock::within;
 use browser::web_storage;
 use model::api::notice::Cause;
-use model::label;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::{self, TabId};
 use model::protocol::storage_keys::local;
+use model::recording::event::Occurrence;
 use model::{ApiError, Code};
 
 /// How long a node may take to move, in milliseconds.
@@ -180,17 +180,9 @@ impl Windows {
         let was_writing = self.counter.is_on();
         let switched = self.counter.switch(false).await;
         if was_writing && switched.is_ok() {
-            notices.add(
-                Cause::CounterStopped,
-                concat!(
-                    "Going back to one page switched “",
-                    label!(keep_writing),
-                    "” off."
-                ),
-            );
+            self.peers.report(0, Occurrence::CounterStopped);
         }
         self.become_ordinary();
-        self.remind_of_check_quorum();
         for id in members {
             notices.remove_cause(Cause::Start(id));
             match self.move_here(id).await {

@@ -7,12 +7,15 @@ use wasm_bindgen_futures::spawn_local;
 use crate::control::Control;
 use crate::control::peers::Peers;
 use crate::page::reload;
+use browser::clock::wall_ms;
 use browser::clock::within;
 use browser::lock::{self, Mode};
 use browser::running_time::running_ms;
+use model::Event;
 use model::api::notice::Cause;
 use model::cluster::state::ClusterRecord;
 use model::protocol::names;
+use model::recording::event::Occurrence;
 use model::settings::Hosting;
 use model::{ApiError, Code};
 use storage::disk;
@@ -132,8 +135,8 @@ async fn host_free_nodes(
 fn notify_of_healed_links(peers: &Peers) {
     if reload::had_faulty_links(&peers.page.name) && peers.state().links.newest() == 0 {
         reload::remember_faulty_links(&peers.page.name, false);
-        let sentence = "All links were healed when this page loaded.";
-        peers.page.notices.add(Cause::LinksHealed, sentence);
+        let event = Event::of(0, 0, wall_ms(), &Occurrence::HealedByReload);
+        peers.page.events.add(event);
     }
 }
 

@@ -39,6 +39,7 @@ pub enum EventCode {
     Resumed,
     Stopped,
     HandedOver,
+    CounterStopped,
 }
 
 /// A group of events, for filters. Saved runs have its name.

@@ -239,6 +239,7 @@ impl World {
             Kind::Experiment {
                 title: String::new(),
                 is_portable: true,
+                is_endurance: false,
             }
         };
         let holder = self.holder();

@@ -35,6 +35,7 @@ pub mod windows;
 use leptos::prelude::*;
 
 use crate::state::live::{Client, Live, Reports};
+use crate::state::results::Results;
 use crate::widgets::action::{ActionStatus, Said};
 use client::page::address::{self, for_host};
 use model::archive::RestoreStep;
@@ -55,6 +56,7 @@ use view_model::summary::Help;
 pub struct Controls {
     client: Client,
     live: Live,
+    pub results: Results,
     pub settings: RwSignal<Settings>,
     /// See [`Reports`].
     pub editable: RwSignal<Settings>,
@@ -75,8 +77,9 @@ pub struct NodeControls {
 }
 
 impl Controls {
-    pub fn new(client: Client, live: Live, reports: Reports) -> Self {
+    pub fn new(client: Client, live: Live, reports: Reports, results: Results) -> Self {
         Self {
+            results,
             client,
             live,
             settings: reports.settings,

@@ -7,6 +7,7 @@ use crate::widgets::action::{FollowUp, Said};
 use client::control::snapshots::TIMEOUT_MS;
 use model::{ApiError, Change, NodeStatus};
 use view_model::nodes::menu::compaction;
+use view_model::results::Input;
 
 impl Controls {
     pub(super) async fn take_snapshot(self, id: u64) -> Result<Said, ApiError> {
@@ -23,13 +24,15 @@ impl Controls {
         let index = cluster.control()?.snapshots.take(id, TIMEOUT_MS).await?;
         cluster.kind.refresh().await?;
         let first = status().first_index;
+        // The index is only in the row, which has a time. A sentence with it could end up beside a later snapshot.
         let mut sentence = if index == before.snapshot_index {
-            format!("Node {id} already has a snapshot at index {index}.")
+            format!("Node {id}'s snapshot was already up to date.")
         } else {
-            format!("Node {id} took a snapshot at index {index}.")
+            self.results.send(Input::SnapshotTaken { node: id, index });
+            format!("Node {id} took a snapshot.")
         };
         if first > before.first_index {
-            sentence += &format!(" Its log now begins at {first}.");
+            sentence += " Its log became shorter.";
         }
         let kept = self.kept_entries();
         let mut next = None;
@@ -54,12 +57,8 @@ impl Controls {
             .snapshots
             .take(id, TIMEOUT_MS)
             .await?;
-        let mut said = self.compact().await?;
-        said.sentence = format!(
-            "Node {id} has a snapshot at index {index}. {}",
-            said.sentence
-        );
-        Ok(said)
+        self.results.send(Input::SnapshotTaken { node: id, index });
+        self.compact().await
     }
 
     /// Makes all logs drop the entries that their snapshots cover, and offers to undo that. It changes the setting, because a

@@ -13,7 +13,15 @@ pub fn InsideVerbs(node: NodeControls, action: ActionStatus) -> impl IntoView {
     [Verb::Snapshot, Verb::Crash, Verb::Start].map(|verb| {
         let press = move |_| {
             if action.may_act() && untrack(|| node.allows(verb)) {
-                action.run(node.run(verb, action));
+                // A success gets a row in *What happened*. Only an offer of a next step stays here.
+                action.run(async move {
+                    let said = node.run(verb, action).await?;
+                    Ok(if said.next.is_some() {
+                        said
+                    } else {
+                        String::new().into()
+                    })
+                });
             }
         };
         view! {

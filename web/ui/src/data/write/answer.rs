@@ -6,11 +6,14 @@ use leptos::prelude::*;
 use super::form::Form;
 use super::last_request::RequestResult;
 use crate::state::shown::Shown;
+use crate::widgets::action::ActionStatus;
 use crate::widgets::focus::focus_where_it_is;
+use crate::widgets::program::Later;
 use crate::widgets::visible_text;
 use model::{NodeStatus, Status};
 use view_model::navigation::replays::ReplayInput;
 use view_model::navigation::replays::Topic;
+use view_model::paper::differences::Difference;
 
 #[component]
 pub fn Answer(
@@ -71,6 +74,9 @@ pub fn Answer(
                     "The result of your last request comes after the moment that is shown."
                 </p>
                 <RequestResult last />
+                <Later>
+                    <Retry shown action />
+                </Later>
                 <button
                     class="link again"
                     type="button"
@@ -129,6 +135,25 @@ pub fn Answer(
                     })}
             </div>
         </div>
+    }
+}
+
+/// Explains why a write has survived a leader that never committed it.
+#[component]
+fn Retry(shown: Shown, action: ActionStatus) -> impl IntoView {
+    let retry = Memo::new(move |known: Option<&Option<(u64, u64)>>| {
+        let index = action.entry().filter(|_| !shown.is_paper.get())?;
+        // The search only reaches the newest events.
+        let known = known.copied().flatten().filter(|(of, _)| *of == index);
+        known.or_else(|| Some((index, shown.retry(index)?)))
+    });
+    move || {
+        let (_, node) = retry.get()?;
+        Some(view! {
+            <p class="retry" data-testid="retry" data-claims=format!("Retry {{ node: {node} }}")>
+                {Difference::Retry.sentence(node)}
+            </p>
+        })
     }
 }
 

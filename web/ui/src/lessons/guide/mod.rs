@@ -18,6 +18,7 @@ use self::copy_note::CopyNote;
 use self::lesson::Lesson;
 use self::simulated::Simulated;
 use crate::cluster::controls::Controls;
+use crate::experiments::measure::Measuring;
 use crate::state::live::{Client, VirtualTime};
 use crate::widgets::focus::focus_first;
 
@@ -82,6 +83,7 @@ pub fn Guide(
     virtual_time: VirtualTime,
     summary: Memo<Summary>,
     marked: Marked,
+    measuring: Measuring,
     /// The narrator, and the result of a failover.
     children: Children,
 ) -> impl IntoView {
@@ -159,7 +161,8 @@ pub fn Guide(
                             controls
                             guide
                             has_opened_link
-                            shown=player.shown
+                            player
+                            measuring
                             summary
                             settings=client.cluster().page.settings()
                             marked

@@ -1,21 +1,23 @@
-//! What the guide shows without an experiment: a welcome or the link's question, and remarks on what has just happened.
+//! What the guide shows without an experiment: a welcome or the link's question, and the list of what has happened.
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use tabraft::node::Reason;
 
 use super::leave::follow_link;
 use super::{GuideState, tour};
 use crate::cluster::controls::Controls;
 use crate::cluster::controls::windows::OpenWindows;
+use crate::experiments::measure::Measuring;
+use crate::experiments::results::ResultList;
 use crate::lessons::course::exercises;
 use crate::state::live::Client;
 use crate::state::navigation::Navigation;
-use crate::state::shown::Shown;
 use crate::state::shown::marked::Marked;
+use crate::state::shown::player::Player;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::program::Later;
 use client::page::reload::is_reload;
-use model::label;
 use model::recording::refusal;
 use model::settings::Settings;
 use view_model::navigation::open::{Layer, Menu};
@@ -30,14 +32,15 @@ pub fn Welcome(
     client: Client,
     controls: Controls,
     guide: GuideState,
-    shown: Shown,
+    player: Player,
+    measuring: Measuring,
     summary: Memo<Summary>,
     settings: Settings,
     /// The link's question is about no other cluster.
     has_opened_link: Memo<bool>,
     marked: Marked,
 ) -> impl IntoView {
-    let navigation = Navigation::get();
+    let (navigation, shown) = (Navigation::get(), player.shown);
     let action = ActionStatus::passing().until_any_action();
     let has_question = !settings.question.is_empty();
     let is_exercise = move || has_question || shown.is_paper.get();
@@ -145,6 +148,9 @@ pub fn Welcome(
                         "Raft course"
                     </a>
                 </div>
+                <Later>
+                    <ResultList results=controls.results player measuring />
+                </Later>
                 <p class="intro advice" class:hint=has_question hidden=move || advice().is_empty()>
                     {advice}
                 </p>
@@ -157,7 +163,7 @@ pub fn Welcome(
                         {hint}
                     </p>
                     <Later>
-                        <Remarks shown marked />
+                        <Refusals marked />
                     </Later>
                 </div>
             </div>
@@ -209,50 +215,26 @@ fn Question(question: String, answer: String) -> impl IntoView {
 }
 
 #[component]
-fn Remarks(shown: Shown, marked: Marked) -> impl IntoView {
-    let differences = Memo::new(move |_| {
-        let all = if shown.is_visible.get() && !shown.is_paper.get() {
-            shown.differences()
-        } else {
-            Vec::new()
-        };
-        Vec::from_iter(all.into_iter().map(|(difference, node)| {
-            (
-                format!("{difference:?} {{ node: {node} }}"),
-                difference.sentence(node),
-            )
-        }))
-    });
+fn Refusals(marked: Marked) -> impl IntoView {
     let refusals =
-        Memo::new(move |_| {
-            Vec::from_iter(marked.standing.get().iter().take(REFUSALS_MAX).map(
-                |(node, refused)| {
-                    (
-                        format!("Refuses {{ node: {node}, refused: {refused:?} }}"),
-                        refusal::sentence(*node, refused),
-                    )
-                },
-            ))
+        Memo::new(move |_| Vec::from_iter(marked.standing.get().into_iter().take(REFUSALS_MAX)));
+    move || {
+        let refusals = Some(refusals.get()).filter(|all| !all.is_empty())?;
+        let claims = refusals
+            .iter()
+            .map(|(node, refused)| format!("Refuses {{ node: {node}, refused: {refused:?} }}"));
+        let claims = Vec::from_iter(claims).join(", ");
+        let sentences = refusals.iter().map(|(node, refused)| {
+            let is_beyond_figure_2 = matches!(refused.reason, Reason::LeaderIsAlive(_));
+            let source = is_beyond_figure_2.then(|| refusal::source(refused));
+            view! { <p>{refusal::sentence(*node, refused)} " " {source}</p> }
         });
-    let list = |title: &'static str, hook: &'static str, sentences: Memo<Vec<(String, String)>>| {
-        move || {
-            (!sentences.read().is_empty()).then(|| {
-                let (claims, sentences): (Vec<_>, Vec<_>) = sentences.get().into_iter().unzip();
-                view! {
-                    <div class="remarks" data-testid=hook data-claims=claims.join(", ") tabindex="0" role="note">
-                        <b>{title}</b>
-                        {sentences.into_iter().map(|sentence| view! { <p>{sentence}</p> }).collect_view()}
-                    </div>
-                }
-            })
-        }
-    };
-    (
-        list(
-            concat!("Beyond basic Raft: see ", label!(settings)),
-            "differences",
-            differences,
-        ),
-        list("Why requests were refused", "refusals", refusals),
-    )
+        let sentences = sentences.collect_view();
+        Some(view! {
+            <div class="remarks" data-testid="refusals" data-claims=claims tabindex="0" role="note">
+                <b>"Why requests were refused"</b>
+                {sentences}
+            </div>
+        })
+    }
 }

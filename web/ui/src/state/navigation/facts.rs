@@ -62,7 +62,13 @@ impl Page for Surroundings {
     }
 
     fn scenes(&self, subject: Subject) -> Vec<Scene> {
-        subject.scenes(&self.live.history.read_value())
+        match subject {
+            // The list of a saved recording offers its elections.
+            Subject::ElectionWonAt(_) => {
+                untrack(|| self.player.history(|history| subject.scenes(history)))
+            }
+            _ => subject.scenes(&self.live.history.read_value()),
+        }
     }
 
     fn replay_speed(&self) -> f64 {

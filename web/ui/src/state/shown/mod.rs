@@ -37,7 +37,7 @@ use view_model::history::moment::PRESENT;
 use view_model::history::pace::Pace;
 use view_model::map::frames::Home;
 use view_model::nodes::look::Look;
-use view_model::paper::differences::{self, Difference};
+use view_model::paper::differences;
 use view_model::paper::refusals;
 use view_model::replay::{Delivery, Scene};
 use view_model::run::Run;
@@ -388,11 +388,10 @@ impl Shown {
         self.history(|history| refusals::standing(history, at_ms))
     }
 
-    /// What has just happened that wouldn't in the paper.
-    pub fn differences(self) -> Vec<(Difference, u64)> {
+    /// The node that has answered a write after the client had sent it to another one.
+    pub fn retry(self, index: u64) -> Option<u64> {
         self.track_points();
-        let at_ms = self.past_ms().unwrap_or(PRESENT);
-        self.status(|status| self.history(|history| differences::recent(history, status, at_ms)))
+        self.history(|history| differences::retry(history, index))
     }
 
     /// The message of the point at this time.

@@ -189,6 +189,7 @@ impl<'a> Reader<'a> {
             code: None,
             recovery: None,
             problem_code: None,
+            what: None,
             fault: None,
         }));
     }

@@ -1,0 +1,188 @@
+//! The list *What happened*, at the top of the side column. [`view_model::results`] makes its rows, and [`row`] draws one.
+
+mod announcer;
+mod row;
+
+use leptos::ev::PointerEvent;
+use leptos::html;
+use leptos::prelude::*;
+
+use self::announcer::Announcer;
+use self::row::ResultRow;
+use crate::experiments::measure::Measuring;
+use crate::panels::copy_link::copy_text;
+use crate::state::results::Results;
+use crate::state::shown::player::Player;
+use crate::widgets::focus::focus_first;
+use crate::widgets::time::time_of_day;
+use view_model::results::markdown::markdown;
+use view_model::results::row::{Row, RowId};
+use view_model::results::{self, Input};
+
+/// What became of the last press of *Copy*.
+#[derive(Clone, PartialEq)]
+enum Copied {
+    No,
+    Yes,
+    /// The browser has refused, so the list shows this text for copying by hand.
+    Refused(String),
+}
+
+/// The list is hidden while it has no rows.
+#[component]
+pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> impl IntoView {
+    let shown = player.shown;
+    let saved = Memo::new(move |_| {
+        let run = player.run()?;
+        Some(results::Results::of_recording(&run.history).rows().to_vec())
+    });
+    let current = Memo::new(move |_| saved.get().unwrap_or_else(|| results.rows.get()));
+    // While the pointer aims at the rows, they stay as they are.
+    let is_held = RwSignal::new(false);
+    let rows = Memo::new(move |held: Option<&Vec<Row>>| match held {
+        Some(held) if is_held.get() => held.clone(),
+        _ => {
+            is_held.track();
+            current.get()
+        }
+    });
+    let has_news = move || is_held.get() && *current.read() != *rows.read();
+    let newest = Memo::new(move |_| rows.read().last().map(|row| row.id));
+    let chosen = RwSignal::new(None::<RowId>);
+    let open = Memo::new(move |_| {
+        let is_listed = |id: &RowId| rows.read().iter().any(|row| row.id == *id);
+        chosen.get().filter(is_listed).or(newest.get())
+    });
+    let (list, copied) = (NodeRef::<html::Ol>::new(), RwSignal::new(Copied::No));
+    Effect::new(move |before: Option<Option<RowId>>| {
+        let Some(list) = list.get() else {
+            return newest.get();
+        };
+        // Closing the row that has the keyboard's focus would lose the focus.
+        if list.matches(":has(:focus-visible)").unwrap_or(false) {
+            chosen.update(|chosen| *chosen = chosen.or(before.flatten()));
+        } else {
+            chosen.set(None);
+            list.set_scroll_top(0);
+        }
+        copied.set(Copied::No);
+        newest.get()
+    });
+    // A test id must be unique, so only the newest row of each kind has it.
+    let newest_with = move |has: fn(&Row) -> bool| {
+        Memo::new(move |_| rows.read().iter().rfind(|row| has(row)).map(|row| row.id))
+    };
+    let failover = newest_with(|row| row.election().is_some());
+    let installed = newest_with(|row| row.installer().is_some());
+    let hook = move |id| match Some(id) {
+        id if id == failover.get() => Some("failover"),
+        id if id == installed.get() => Some("installed"),
+        _ => None,
+    };
+    let copy = move |_| {
+        let text = markdown(&current.read_untracked(), time_of_day);
+        leptos::task::spawn_local(async move {
+            let has_worked = copy_text(&text).await;
+            copied.try_set(if has_worked {
+                Copied::Yes
+            } else {
+                Copied::Refused(text)
+            });
+        });
+    };
+    let shows_all = RwSignal::new(false);
+    let clear = move |_| {
+        results.send(Input::Clear);
+        shows_all.set(false);
+        request_animation_frame(|| _ = focus_first(".guide .main, .guide .page, .write input"));
+    };
+    let hold = move |event: PointerEvent| {
+        let has_moved = event.movement_x() != 0 || event.movement_y() != 0;
+        if has_moved && event.pointer_type() != "touch" && !is_held.get_untracked() {
+            is_held.set(true);
+        }
+    };
+    let release = move || is_held.set(false);
+    view! {
+        <section
+            class="result-list"
+            class:all=shows_all
+            data-testid="results"
+            aria-labelledby="results-title"
+            hidden=move || newest.get().is_none()
+        >
+            <div class="head">
+                <h2 id="results-title">"What happened"</h2>
+                <span class="news" data-testid="results-news" hidden=move || !has_news()>
+                    "Point elsewhere to see what is new."
+                </span>
+                <button
+                    class="link others"
+                    type="button"
+                    data-testid="results-others"
+                    data-live-label
+                    aria-expanded=move || shows_all.get().to_string()
+                    on:click=move |_| {
+                        shows_all.update(|all| *all = !*all);
+                        chosen.set(None);
+                    }
+                >
+                    {move || match (shows_all.get(), rows.read().len()) {
+                        (true, _) => "Show less".to_owned(),
+                        (false, 1) => "Show more".to_owned(),
+                        (false, count) => format!("Show all {count}"),
+                    }}
+                </button>
+                <button
+                    class="link"
+                    type="button"
+                    data-testid="results-copy"
+                    data-live-label
+                    title="Copies all rows as Markdown, with their times and settings"
+                    on:click=copy
+                >
+                    {move || if copied.get() == Copied::Yes { "Copied" } else { "Copy" }}
+                </button>
+                <button
+                    class="link"
+                    type="button"
+                    data-testid="results-clear"
+                    title="Empties this list. The cluster stays as it is."
+                    hidden=shown.viewing
+                    on:click=clear
+                >
+                    "Clear"
+                </button>
+            </div>
+            {move || match copied.get() {
+                Copied::Refused(text) => {
+                    Some(
+                        view! {
+                            <textarea readonly data-testid="results-text" aria-label="The list as Markdown, for copying by hand">
+                                {text}
+                            </textarea>
+                        },
+                    )
+                }
+                _ => None,
+            }}
+            <ol node_ref=list on:pointermove=hold on:pointerleave=move |_| release()>
+                <For each=move || Vec::from_iter(rows.read().iter().rev().map(|row| row.id)) key=|id| *id let:id>
+                    <ResultRow
+                        row=Memo::new(move |last: Option<&Row>| {
+                            let row = rows.read().iter().find(|row| row.id == id).cloned();
+                            row.or(last.cloned()).expect("a row is first drawn while it is listed")
+                        })
+                        is_open=Memo::new(move |_| open.get() == Some(id))
+                        hook=Signal::derive(move || hook(id))
+                        choose=move || chosen.set(Some(id))
+                        on_action=release
+                        player
+                        measuring
+                    />
+                </For>
+            </ol>
+        </section>
+        <Announcer rows=results.rows />
+    }
+}

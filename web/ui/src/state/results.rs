@@ -1,0 +1,157 @@
+//! Passes what happens to the [state machine](view_model::results) of the list *What happened*, and keeps its rows in a signal.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use crate::state::live::{Client, Live};
+use crate::state::unanswered::UnansweredWrites;
+use crate::widgets::program;
+use browser::clock::cluster_ms;
+use client::Cluster;
+use model::settings::activity::{Activity, Kind};
+use model::{Event, Update};
+use view_model::results::row::{Row, SeriesKind};
+use view_model::results::{self, Input};
+
+/// Cheap to copy.
+#[derive(Clone, Copy)]
+pub struct Results {
+    live: Live,
+    machine: StoredValue<results::Results>,
+    has_input: Trigger,
+    /// The rows of the live cluster, oldest first.
+    pub rows: RwSignal<Vec<Row>>,
+}
+
+/// What the last update of the settings has said.
+#[derive(Default)]
+struct LastUpdate {
+    changed_ms: f64,
+    experiment: Option<String>,
+}
+
+impl Results {
+    /// Follows the cluster for the lifetime of the page, also while a lesson or a node's view hides the list.
+    pub fn follow(client: Client, live: Live) -> Self {
+        let cluster = client.cluster();
+        let settings = cluster.page.capabilities.control.then(|| editable(cluster));
+        let me = Self {
+            live,
+            machine: StoredValue::new(results::Results::new(settings)),
+            has_input: Trigger::new(),
+            rows: RwSignal::default(),
+        };
+        for event in cluster.page.events.since(0) {
+            me.on_event(&event);
+        }
+        let last = StoredValue::new(LastUpdate::default());
+        cluster
+            .page
+            .updates
+            .subscribe(Rc::new(move |update| match update {
+                Update::Event(event) => me.on_event(event),
+                Update::Settings => me.on_settings(cluster, &mut last.write_value()),
+                Update::Jumped { keeps_ms, .. } => {
+                    me.send_at(*keeps_ms, Input::Jumped(editable(cluster)));
+                }
+                _ => {}
+            }));
+        spawn_local(async move {
+            if cluster.page.ready().await.is_ok() {
+                me.send(Input::Joined);
+            }
+        });
+        let writes = UnansweredWrites::get().list;
+        Effect::new(move |_| {
+            for write in writes.get() {
+                me.send_at(write.at_ms, Input::Write(write));
+            }
+        });
+        // The code that makes rows comes with the second wasm file. The inputs wait in the machine until then.
+        let is_whole = program::whole();
+        Effect::new(move |_| {
+            live.recorded.track();
+            me.has_input.track();
+            if is_whole.get() {
+                me.update();
+            }
+        });
+        me
+    }
+
+    pub fn send(self, input: Input) {
+        self.send_at(cluster_ms(), input);
+    }
+
+    fn send_at(self, at_ms: f64, input: Input) {
+        let history = self.live.history.read_value();
+        self.machine.write_value().handle(at_ms, input, &history);
+        self.has_input.notify();
+    }
+
+    fn on_event(self, event: &Event) {
+        if let Some(what) = event.what.clone() {
+            self.send_at(event.at_ms, Input::Occurred(event.node, what));
+        }
+    }
+
+    fn on_settings(self, cluster: Cluster, last: &mut LastUpdate) {
+        if !cluster.page.capabilities.control {
+            return;
+        }
+        let (changed_ms, activities) = {
+            let layers = cluster.page.layers();
+            (layers.changed_ms(), layers.activities().to_vec())
+        };
+        let running = activities.iter().find_map(|activity| match &activity.kind {
+            Kind::Experiment { title, .. } => Some(title.clone()),
+            _ => None,
+        });
+        let ran = std::mem::replace(&mut last.experiment, running.clone());
+        // A frozen tab hears late of a visitor's change. A simulation has its own clock.
+        let is_dated = std::mem::replace(&mut last.changed_ms, changed_ms) != changed_ms
+            && !cluster.page.capabilities.time;
+        let now_ms = cluster_ms();
+        let input = Input::Settings {
+            settings: editable(cluster),
+            experiment: running.or(ran),
+        };
+        self.send_at(if is_dated { changed_ms } else { now_ms }, input);
+        let series = activities.iter().find_map(series_of);
+        // A stamp in a simulation isn't on the simulation's clock.
+        let began_ms = series.filter(|_| !cluster.page.capabilities.time);
+        self.send_at(
+            began_ms.map_or(now_ms, |(_, began_ms)| began_ms),
+            Input::Series(series.map(|(kind, _)| kind)),
+        );
+    }
+
+    #[inline(never)]
+    fn update(self) {
+        let changed_ms = self.live.history.write_value().points.take_changed_ms();
+        let mut machine = self.machine.write_value();
+        machine.update(&self.live.history.read_value(), changed_ms);
+        if *self.rows.read_untracked() != machine.rows() {
+            self.rows.set(machine.rows().to_vec());
+        }
+    }
+}
+
+fn editable(cluster: Cluster) -> Arc<model::settings::Settings> {
+    Arc::new(cluster.page.layers().editable())
+}
+
+/// The series of faults that an activity is, and when it began.
+fn series_of(activity: &Activity) -> Option<(SeriesKind, f64)> {
+    let kind = match activity.kind {
+        Kind::Measurement { .. } => SeriesKind::Measurement,
+        Kind::Experiment {
+            is_endurance: true, ..
+        } => SeriesKind::Endurance,
+        _ => return None,
+    };
+    Some((kind, activity.id.0 as f64))
+}

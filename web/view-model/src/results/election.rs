@@ -1,0 +1,200 @@
+//! Links elections, and leaders that step down, to the rows of their causes. Without a recorded link, they get a row of their own.
+
+use std::collections::VecDeque;
+
+use tabraft::node::{Reason, Refused};
+
+use super::Results;
+use super::recorded::{before, is_member};
+use super::reported::Report;
+use super::row::{Cause, Down, Effect, Election, Row};
+use crate::history::{History, Sample};
+use crate::paper::differences::Difference;
+use crate::replay::failover::Failover;
+use crate::replay::outage::reaches_majority;
+use crate::replay::{Claim, election};
+use model::recording::point::{Ending, NodeState, Point};
+use model::{DiskFault, Role, Status};
+
+impl Results {
+    pub(super) fn read_role(
+        &mut self,
+        point: &Point,
+        history: &History,
+        reports: &VecDeque<Report>,
+    ) {
+        let earlier = history.points.lanes.at(point.node, point.at_ms.next_down());
+        let (Some(new), Some((_, old))) = (point.state, earlier.and_then(|known| known.state))
+        else {
+            return;
+        };
+        match (old.role, new.role) {
+            (_, Role::Leader) => self.read_victory(point, new.term, history, reports),
+            (Role::Leader, _) => self.read_step_down(point, (old, new), history, reports),
+            (_, Role::Precandidate) => self.read_pre_vote(point, history),
+            _ => {}
+        }
+    }
+
+    fn read_victory(
+        &mut self,
+        point: &Point,
+        term: u64,
+        history: &History,
+        reports: &VecDeque<Report>,
+    ) {
+        let (winner, won_ms) = (point.node, point.at_ms);
+        if !replaces_a_leader(history, won_ms, term) {
+            return;
+        }
+        let scenes = election::scenes_until(history, won_ms);
+        // Statuses alone show neither why nor when a leader was lost.
+        let failover = Failover::new(&scenes).filter(|_| !history.infers_points);
+        let row = failover
+            .as_ref()
+            .and_then(|failover| self.row_of_loss(failover, history))
+            .filter(|row| self.rows[*row].election().is_none())
+            .unwrap_or_else(|| self.add(won_ms, Cause::Unknown, reports));
+        let old = failover.as_ref().and_then(Failover::transferred_by);
+        let old = old.and_then(|old| history.at(won_ms)?.node(old));
+        let election = Election {
+            winner,
+            term,
+            failover,
+            has_hung_disk: old.is_some_and(|old| old.disk_fault.delay_ms >= DiskFault::HANG_MS),
+        };
+        self.add_effect(row, won_ms, Effect::Elected(election));
+        let mut claims = scenes.iter().flat_map(|scene| &scene.claims);
+        if claims.any(|claim| matches!(claim, Claim::Salvages { node, .. } if *node == winner)) {
+            self.add_effect(row, won_ms, Effect::Differs(Difference::Salvage, winner));
+        }
+    }
+
+    /// The row of the fault that has cost the old leader its role, or of the shutdown for which it has passed on the lead.
+    fn row_of_loss(&self, failover: &Failover, history: &History) -> Option<usize> {
+        if let Some(old) = failover.transferred_by() {
+            let row = self.row_of_end(old, failover.began_ms, history)?;
+            let is_shutdown = matches!(
+                self.rows[row].cause,
+                Cause::Down {
+                    how: Down::Moved | Down::Ended(Ending::Stopped),
+                    ..
+                }
+            );
+            return (is_shutdown && self.rows[row].at_ms <= failover.won_ms).then_some(row);
+        }
+        let lost_ms = failover.lost_ms()?;
+        let fault = history.points.until(lost_ms).next()?;
+        if fault.is_end() {
+            return self.row_of_end(fault.node, lost_ms, history);
+        }
+        self.newest(|row| {
+            row.at_ms == lost_ms && matches!(row.cause, Cause::Links(_) | Cause::Paused { .. })
+        })
+    }
+
+    fn read_step_down(
+        &mut self,
+        point: &Point,
+        (old, new): (NodeState, NodeState),
+        history: &History,
+        reports: &VecDeque<Report>,
+    ) {
+        let Point { at_ms, node, .. } = *point;
+        let (term, is_by_itself) = (old.term, old.term == new.term);
+        // A leader that loses its vote steps down as part of that change of members.
+        let status = history.status_at(at_ms, "").unwrap_or_default();
+        if history.infers_points || !status.newest_quorum().contains(node) {
+            return;
+        }
+        let has = |row: &Row, wanted: Effect| row.effects().any(|effect| *effect == wanted);
+        let repair = self.newest(|row| row.cause.concerns(node)).filter(|row| {
+            let row = &self.rows[*row];
+            if is_by_itself {
+                // It has handled the resumption and given up in the same turn.
+                matches!(row.cause, Cause::Resumed { .. })
+                    && history.points.until(row.at_ms).next().map(|it| it.turn) == Some(point.turn)
+            } else {
+                has(row, Effect::StillLeads { node, term })
+            }
+        });
+        let is_stranded = is_by_itself && !reaches_majority(history, node, at_ms.next_down());
+        let fault = self
+            .newest(|row| has(row, Effect::LostLeader { leader: node, term }))
+            .filter(|row| is_stranded && !self.rows[*row].cause.is_pause_of(node));
+        let row = match repair.or(fault) {
+            Some(row) => row,
+            None if is_by_itself => self.add(at_ms, Cause::Unknown, reports),
+            // Hearing of a later term is an ordinary part of that term's election.
+            None => return,
+        };
+        self.add_effect(row, at_ms, Effect::SteppedDown { node, is_by_itself });
+        if is_by_itself {
+            self.add_effect(row, at_ms, Effect::Differs(Difference::StepDown, node));
+        }
+    }
+
+    /// Remarks on a pre-vote that keeps a node without a majority from raising its term.
+    fn read_pre_vote(&mut self, point: &Point, history: &History) {
+        let Point { at_ms, node, .. } = *point;
+        let isolates = |row: &Row| match &row.cause {
+            Cause::Links(change) if change.cuts_off(node) => true,
+            _ => row.effects().any(|effect| *effect == Effect::NoMajority),
+        };
+        let is_repair = |row: &Row| row.effects().any(|effect| *effect == Effect::MajorityBack);
+        let row = self.newest(|row| isolates(row) || is_repair(row) || row.cause.concerns(node));
+        if let Some(row) = row.filter(|row| isolates(&self.rows[*row]))
+            && !reaches_majority(history, node, at_ms)
+        {
+            self.add_remark(row, at_ms, Difference::PreVote, node);
+        }
+    }
+
+    /// Remarks on a node that ignores a candidate which is cut off from the leader.
+    pub(super) fn read_refusal(&mut self, point: &Point, refused: &Refused, history: &History) {
+        let Reason::LeaderIsAlive(leader) = refused.reason else {
+            return;
+        };
+        let way = (leader, refused.from);
+        let row =
+            self.newest(|row| matches!(&row.cause, Cause::Links(it) if it.cut.contains(&way)));
+        if let Some(row) = row
+            && history.is_cut(way, point.at_ms)
+        {
+            self.add_remark(row, point.at_ms, Difference::Lease, point.node);
+        }
+    }
+
+    /// Each kind of remark is made once in a row, about the first node.
+    fn add_remark(&mut self, row: usize, at_ms: f64, difference: Difference, node: u64) {
+        let is_made =
+            |effect: &Effect| matches!(effect, Effect::Differs(it, _) if *it == difference);
+        if !self.rows[row].effects().any(is_made) {
+            self.add_effect(row, at_ms, Effect::Differs(difference, node));
+        }
+    }
+}
+
+impl Cause {
+    fn is_pause_of(&self, id: u64) -> bool {
+        matches!(self, Self::Paused { node, .. } if *node == id)
+    }
+}
+
+/// Whether the winner's cluster had a leader before. Its first election only forms it, also after a restore with new nodes.
+fn replaces_a_leader(history: &History, won_ms: f64, term: u64) -> bool {
+    let members = before(history, won_ms).ids(|node| node.member);
+    let is_same_cluster = |status: Status| members.iter().any(|id| is_member(&status, *id));
+    let led_earlier =
+        |point: &&Point| point.is_of_leader() && point.state.is_some_and(|state| state.term < term);
+    let recorded = history.points.until(won_ms).find(led_earlier);
+    // An idle leader records nothing.
+    let has_leader = |sample: &&Sample| {
+        sample
+            .node(sample.leader)
+            .is_some_and(|old| old.term < term)
+    };
+    let sampled = history.samples.iter().rfind(has_leader);
+    recorded.is_some_and(|point| is_same_cluster(before(history, point.at_ms)))
+        || sampled.is_some_and(|sample| is_same_cluster(sample.status("")))
+}

@@ -1,0 +1,225 @@
+//! The list *What happened*. Each row is a cause, such as a fault or a changed setting, with its consequences.
+//!
+//! [`Results`] is a state machine. Its rows come from two sources:
+//!
+//! - the recording, which [`recorded`] reads
+//! - [`Input`]s for what the recording lacks, which [`reported`] reads
+//!
+//! Both can arrive late. So [`Results::update`] takes back everything since the earliest change, and reads both sources again
+//! from there, in the order of time. [`words`] turns a [`Row`] into sentences, and [`markdown`] the whole list into text.
+
+mod election;
+pub mod links;
+pub mod markdown;
+mod recorded;
+mod reported;
+pub mod row;
+pub mod words;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use self::reported::{Report, Series};
+use self::row::{Cause, Effect, Row, RowId, SeriesKind};
+use crate::history::History;
+use crate::write_result::UnansweredWrite;
+use model::recording::event::Occurrence;
+use model::settings::Settings;
+
+/// How many rows the list keeps. Older ones are dropped.
+pub const ROWS_MAX: usize = 100;
+/// How many inputs are kept for reading them again.
+const REPORTS_MAX: usize = 4 * ROWS_MAX;
+const SERIES_MAX: usize = 16;
+/// The recorded events of one cause, such as the ends of a tab's nodes, are at most this many milliseconds apart.
+const ONE_CAUSE_MS: f64 = 1.0;
+/// An input can explain a recorded event that came this many milliseconds before it.
+const LATE_INPUT_MS: f64 = 2_000.0;
+
+/// Something that the recording doesn't have.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Input {
+    /// The tab has joined the cluster. What has happened until now gets no row.
+    Joined,
+    /// A tab or a node has reported something about this node, or about the cluster if the id is 0.
+    Occurred(u64, Arc<Occurrence>),
+    /// These settings are now in force, apart from a measurement's.
+    Settings {
+        settings: Arc<Settings>,
+        /// The title of the guided experiment that has begun, runs or has just ended.
+        experiment: Option<String>,
+    },
+    /// The series of faults that runs now, in any tab.
+    Series(Option<SeriesKind>),
+    /// A node has taken a snapshot, because the visitor asked for one.
+    SnapshotTaken {
+        node: u64,
+        index: u64,
+    },
+    /// One of the visitor's writes has ended without an answer, or its outcome has changed.
+    Write(UnansweredWrite),
+    /// A simulation has gone to another moment, which has these settings. What came after the input's time never happened.
+    Jumped(Arc<Settings>),
+    Clear,
+}
+
+#[derive(Debug)]
+pub struct Results {
+    /// Oldest first.
+    rows: Vec<Row>,
+    /// Oldest first.
+    reports: VecDeque<Report>,
+    series: VecDeque<Series>,
+    /// `None` for a saved recording and for etcd.
+    settings: Option<Arc<Settings>>,
+    /// Earlier causes get no row. All times are in Unix milliseconds.
+    since_ms: f64,
+    /// From when on the rows must be made again.
+    changed_ms: f64,
+    /// The rows that [`Self::update`] has taken back. A row that is made again gets its old id.
+    taken_back: Vec<Row>,
+    last_id: RowId,
+}
+
+impl Results {
+    /// A list that waits for [`Input::Joined`].
+    pub fn new(settings: Option<Arc<Settings>>) -> Self {
+        Self {
+            rows: Vec::new(),
+            reports: VecDeque::new(),
+            series: VecDeque::new(),
+            settings,
+            since_ms: f64::INFINITY,
+            changed_ms: f64::INFINITY,
+            taken_back: Vec::new(),
+            last_id: RowId::default(),
+        }
+    }
+
+    /// The rows of a saved recording.
+    pub fn of_recording(history: &History) -> Self {
+        let mut results = Self {
+            since_ms: f64::NEG_INFINITY,
+            ..Self::new(None)
+        };
+        results.update(history, Some(f64::NEG_INFINITY));
+        results
+    }
+
+    /// Oldest first.
+    pub fn rows(&self) -> &[Row] {
+        &self.rows
+    }
+
+    /// Takes an input. This is cheap, because the rows only follow with the next [`Self::update`].
+    pub fn handle(&mut self, mut at_ms: f64, input: Input, history: &History) {
+        // A simulation's clock may stand still, so its time alone would put the input before what has just been recorded.
+        if history.is_fine && !matches!(input, Input::Jumped(_) | Input::Write(_)) {
+            at_ms = at_ms.max(history.points.last_ms().next_up());
+        }
+        match input {
+            Input::Joined => {
+                self.since_ms = at_ms;
+                self.changed_ms = at_ms;
+            }
+            Input::Series(kind) => self.on_series(at_ms, kind),
+            Input::Write(write) => self.on_write(write),
+            Input::Jumped(settings) => {
+                self.rows.retain(|row| row.at_ms <= at_ms);
+                self.reports.retain(|report| report.at_ms <= at_ms);
+                self.settings = Some(settings);
+                self.since_ms = self.since_ms.min(at_ms);
+                self.changed_ms = self.changed_ms.min(at_ms);
+            }
+            Input::Clear => {
+                let newest_ms = self.rows.iter().map(Row::last_ms).reduce(f64::max);
+                self.since_ms = newest_ms.map_or(self.since_ms, f64::next_up);
+                self.rows.clear();
+            }
+            Input::Settings {
+                settings,
+                experiment,
+            } => self.on_settings(at_ms, settings, experiment),
+            Input::Occurred(node, what) => self.on_occurrence(at_ms, node, &what),
+            Input::SnapshotTaken { node, index } => {
+                self.report(Report::cause(at_ms, Cause::Snapshot { node, index }));
+            }
+        }
+    }
+
+    /// Brings the rows up to date. `recorded_ms` is the earliest moment at which the recording has changed since the last call.
+    pub fn update(&mut self, history: &History, recorded_ms: Option<f64>) {
+        let changed_ms = std::mem::replace(&mut self.changed_ms, f64::INFINITY);
+        let from_ms = changed_ms.min(recorded_ms.map_or(f64::INFINITY, |ms| ms - ONE_CAUSE_MS));
+        // Rows can't be made again from events that the recording has dropped.
+        let from_ms = from_ms
+            .max(self.since_ms)
+            .max(history.points.dropped_ms().next_up());
+        self.take_back(from_ms);
+        let reports = std::mem::take(&mut self.reports);
+        let mut unread = reports.iter().filter(|it| it.at_ms >= from_ms).peekable();
+        for point in history.points.after(from_ms.next_down()) {
+            while let Some(report) = unread.next_if(|report| report.at_ms <= point.at_ms) {
+                self.read_report(report, history, &reports);
+            }
+            if !self.is_in_series(point.at_ms) {
+                self.read_point(point, history, &reports);
+            }
+        }
+        unread.for_each(|report| self.read_report(report, history, &reports));
+        self.reports = reports;
+        self.taken_back.clear();
+        self.limit();
+    }
+
+    /// Removes the rows and the consequences from a moment on. Those that [`Self::handle`] has added itself stay.
+    fn take_back(&mut self, from_ms: f64) {
+        let is_read_again = |row: &mut Row| {
+            row.at_ms >= from_ms && !matches!(row.cause, Cause::Write(_) | Cause::HealedByReload)
+        };
+        self.taken_back = self.rows.extract_if(.., is_read_again).collect();
+        for row in &mut self.rows {
+            row.effects.retain(|(at_ms, _)| *at_ms < from_ms);
+        }
+    }
+
+    /// Adds a row in its place, and returns its position.
+    fn add(&mut self, at_ms: f64, cause: Cause, reports: &VecDeque<Report>) -> usize {
+        let is_same = |old: &Row| old.cause.is_like(&cause);
+        let id = match self.taken_back.iter().position(is_same) {
+            Some(position) => self.taken_back.remove(position).id,
+            None => self.last_id.advance(),
+        };
+        self.limit();
+        let position = self.rows.partition_point(|row| row.at_ms <= at_ms);
+        let row = Row {
+            id,
+            at_ms,
+            cause,
+            effects: Vec::new(),
+            settings: self.settings_at(at_ms, reports),
+        };
+        self.rows.insert(position, row);
+        position
+    }
+
+    /// Adds a consequence to the row at this position, unless the row has it already.
+    fn add_effect(&mut self, row: usize, at_ms: f64, effect: Effect) {
+        let row = &mut self.rows[row];
+        if row.effects().all(|known| *known != effect) {
+            row.effects.push((at_ms, effect));
+        }
+    }
+
+    /// The position of the newest row that meets a condition.
+    fn newest(&self, is_wanted: impl Fn(&Row) -> bool) -> Option<usize> {
+        self.rows.iter().rposition(is_wanted)
+    }
+
+    fn limit(&mut self) {
+        self.rows.drain(..self.rows.len().saturating_sub(ROWS_MAX));
+    }
+}
+
+#[cfg(test)]
+mod tests;

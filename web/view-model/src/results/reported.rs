@@ -1,0 +1,224 @@
+//! Makes rows from the inputs, which have what the recording lacks.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use super::row::{Cause, Down, Effect, Members, SeriesKind};
+use super::words::changed_settings;
+use super::{LATE_INPUT_MS, REPORTS_MAX, Results, SERIES_MAX};
+use crate::history::History;
+use crate::write_result::UnansweredWrite;
+use model::recording::event::Occurrence;
+use model::recording::point::Ending;
+use model::settings::Settings;
+
+/// A worker that gives up is seen to end at most this many milliseconds before its tab says why.
+const FAILURE_MS: f64 = 500.0;
+
+#[derive(Debug)]
+pub(super) struct Report {
+    pub at_ms: f64,
+    what: Reported,
+}
+
+#[derive(Debug)]
+enum Reported {
+    /// It gets a row as it is.
+    Cause(Cause),
+    Down(u64, Down),
+    /// A tab has restarted the node, and nobody had asked for that.
+    Revived(u64),
+    Members(Members),
+    SeriesEnded,
+}
+
+/// The time in which faults get no rows of their own. It ends at infinity while the series runs.
+pub(super) type Series = std::ops::RangeInclusive<f64>;
+
+impl Report {
+    pub fn cause(at_ms: f64, cause: Cause) -> Self {
+        let what = Reported::Cause(cause);
+        Self { at_ms, what }
+    }
+
+    pub fn is_revival_of(&self, id: u64) -> bool {
+        matches!(self.what, Reported::Revived(node) if node == id)
+    }
+}
+
+impl Results {
+    pub(super) fn report(&mut self, report: Report) {
+        self.changed_ms = self.changed_ms.min(report.at_ms - LATE_INPUT_MS);
+        let position = self.reports.partition_point(|it| it.at_ms <= report.at_ms);
+        self.reports.insert(position, report);
+        if self.reports.len() > REPORTS_MAX {
+            self.reports.pop_front();
+        }
+    }
+
+    pub(super) fn on_occurrence(&mut self, at_ms: f64, node: u64, what: &Occurrence) {
+        let what = match what.clone() {
+            // The recording lacks the cause if a node crashes before its first report.
+            Occurrence::Crashed => Reported::Down(node, Down::Ended(Ending::Crashed)),
+            Occurrence::Stopped => Reported::Down(node, Down::Ended(Ending::Stopped)),
+            Occurrence::HandedOver => Reported::Down(node, Down::Moved),
+            Occurrence::Failed { problem } => Reported::Down(node, Down::Failed(problem)),
+            Occurrence::Overslept { ms } => Reported::Down(node, Down::Frozen(ms)),
+            Occurrence::Revived | Occurrence::Restarted | Occurrence::TabReloaded(_) => {
+                Reported::Revived(node)
+            }
+            // A busy node doesn't record its changes of members.
+            Occurrence::Members {
+                index,
+                voters,
+                learners,
+                ..
+            } => Reported::Members(Members {
+                index,
+                voters,
+                learners,
+            }),
+            Occurrence::Disk(fault) => Reported::Cause(Cause::Disk { node, fault }),
+            Occurrence::Corrupted { what, at } => {
+                Reported::Cause(Cause::Corrupted { node, what, at })
+            }
+            Occurrence::Archive(state) => Reported::Cause(Cause::Archive(state)),
+            Occurrence::Restored { nodes, index } => {
+                Reported::Cause(Cause::Restored { nodes, index })
+            }
+            Occurrence::CounterStopped => Reported::Cause(Cause::CounterStopped),
+            Occurrence::HealedByReload => {
+                // It happens while the tab joins, and would be too early for a row.
+                self.add_at_once(at_ms, Cause::HealedByReload);
+                return;
+            }
+            _ => return,
+        };
+        if !self.is_in_series(at_ms) {
+            self.report(Report { at_ms, what });
+        }
+    }
+
+    pub(super) fn on_settings(
+        &mut self,
+        at_ms: f64,
+        after: Arc<Settings>,
+        experiment: Option<String>,
+    ) {
+        if let Some(before) = self.settings.replace(after.clone())
+            && before != after
+        {
+            let cause = Cause::Settings {
+                before,
+                after,
+                experiment,
+            };
+            self.report(Report::cause(at_ms, cause));
+        }
+    }
+
+    /// The settings in force at a moment.
+    pub(super) fn settings_at(
+        &self,
+        at_ms: f64,
+        reports: &VecDeque<Report>,
+    ) -> Option<Arc<Settings>> {
+        let mut later = reports.iter().filter(|report| report.at_ms > at_ms);
+        let before_next_change = later.find_map(|report| match &report.what {
+            Reported::Cause(Cause::Settings { before, .. }) => Some(before),
+            _ => None,
+        });
+        before_next_change.or(self.settings.as_ref()).cloned()
+    }
+
+    pub(super) fn on_series(&mut self, at_ms: f64, kind: Option<SeriesKind>) {
+        let running = self.series.back_mut().filter(|it| it.end().is_infinite());
+        match (running, kind) {
+            (None, Some(kind)) => {
+                if self.series.len() == SERIES_MAX {
+                    self.series.pop_front();
+                }
+                self.series.push_back(at_ms..=f64::INFINITY);
+                self.report(Report::cause(at_ms, Cause::Series(kind)));
+            }
+            (Some(series), None) => {
+                *series = *series.start()..=at_ms;
+                let what = Reported::SeriesEnded;
+                self.report(Report { at_ms, what });
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn is_in_series(&self, at_ms: f64) -> bool {
+        self.series.iter().any(|series| series.contains(&at_ms))
+    }
+
+    pub(super) fn on_write(&mut self, write: UnansweredWrite) {
+        let row = self.newest(
+            |row| matches!(&row.cause, Cause::Write(known) if known.number == write.number),
+        );
+        match row {
+            Some(row) => self.rows[row].cause = Cause::Write(write),
+            None if write.at_ms >= self.since_ms => {
+                self.add_at_once(write.at_ms, Cause::Write(write));
+            }
+            None => {}
+        }
+    }
+
+    /// Adds a row that [`Results::update`] never takes back.
+    fn add_at_once(&mut self, at_ms: f64, cause: Cause) {
+        let reports = std::mem::take(&mut self.reports);
+        self.add(at_ms, cause, &reports);
+        self.reports = reports;
+        self.limit();
+    }
+
+    pub(super) fn read_report(
+        &mut self,
+        report: &Report,
+        history: &History,
+        reports: &VecDeque<Report>,
+    ) {
+        let at_ms = report.at_ms;
+        match &report.what {
+            // The endurance run sets its own conditions.
+            Reported::Cause(Cause::Settings {
+                experiment: Some(_),
+                ..
+            }) if self.is_in_series(at_ms) => {}
+            Reported::Cause(Cause::Settings { before, after, .. })
+                if changed_settings(before, after).is_empty() => {}
+            Reported::Cause(cause) => _ = self.add(at_ms, cause.clone(), reports),
+            Reported::Down(node, Down::Failed(problem)) if !was_running(history, *node, at_ms) => {
+                let (node, problem) = (*node, problem.clone());
+                self.add(at_ms, Cause::StartFailed { node, problem }, reports);
+            }
+            // This must not change the row of an earlier end.
+            Reported::Down(node, _) if !was_running(history, *node, at_ms) => {}
+            Reported::Down(node, how) => {
+                self.add_down(at_ms, *node, how.clone(), history, reports);
+            }
+            Reported::Members(members) => {
+                self.add_members(at_ms, members.clone(), history, reports);
+            }
+            Reported::SeriesEnded => {
+                if let Some(row) = self.newest(|row| matches!(row.cause, Cause::Series(_))) {
+                    self.add_effect(row, at_ms, Effect::Ended);
+                }
+            }
+            Reported::Revived(_) => {}
+        }
+    }
+}
+
+/// Whether the recording has a node running until its tab reports its end.
+fn was_running(history: &History, node: u64, at_ms: f64) -> bool {
+    let known = history.points.lanes.at(node, at_ms);
+    known.is_some_and(|known| match known.ending {
+        None => true,
+        Some(Ending::Unknown) => at_ms - known.at_ms < FAILURE_MS && !known.is_wiped,
+        Some(_) => false,
+    })
+}

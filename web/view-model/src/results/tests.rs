@@ -1,0 +1,492 @@
+//! Scenarios for the list. `tests/oracle` checks it against simulated clusters.
+
+use std::sync::Arc;
+
+use tabraft::node::facts::CampaignCause;
+
+use super::markdown::markdown;
+use super::row::SeriesKind;
+use super::words::RowText;
+use super::{Input, REPORTS_MAX, ROWS_MAX, Results};
+use crate::replay::tests::Script;
+use crate::write_result::{RequestKind, UnansweredWrite};
+use model::outcome::{Discarded, WriteOutcome};
+use model::recording::event::Occurrence;
+use model::recording::message::CLIENT;
+use model::recording::point::{Detail, Ending, NodeEvent, Point, What};
+use model::settings::Behaviour;
+use model::settings::Settings;
+use model::{Change, FaultyLink, LinkFault, Role, State};
+
+/// Three nodes, of which node 1 leads in term 2, and the list of a tab that watches them.
+struct Tab {
+    script: Script,
+    results: Results,
+    settings: Settings,
+}
+
+impl Tab {
+    fn new() -> Self {
+        let settings = Settings::default();
+        let mut tab = Self {
+            script: Script::new(),
+            results: Results::new(Some(Arc::new(settings.clone()))),
+            settings,
+        };
+        tab.send(Input::Joined);
+        tab
+    }
+
+    fn send(&mut self, input: Input) {
+        self.script.now_ms += 1.0;
+        self.send_at(self.script.now_ms, input);
+    }
+
+    fn send_at(&mut self, at_ms: f64, input: Input) {
+        self.results.handle(at_ms, input, &self.script.history);
+    }
+
+    fn occur(&mut self, node: u64, what: Occurrence) {
+        self.send(Input::Occurred(node, Arc::new(what)));
+    }
+
+    fn configure(&mut self, change: &Change) {
+        self.settings = self.settings.changed(change).unwrap();
+        self.send(Input::Settings {
+            settings: Arc::new(self.settings.clone()),
+            experiment: None,
+        });
+    }
+
+    fn end(&mut self, node: u64, how: Ending) {
+        self.script.add(node, What::Ended(how), |_| {});
+    }
+
+    fn restart(&mut self, node: u64) {
+        self.script
+            .add(node, What::Started, |it| it.role = Role::Follower);
+    }
+
+    /// From now on, exactly these links are cut, in both directions.
+    fn cut(&mut self, pairs: &[(u64, u64)]) {
+        let ways = pairs.iter().flat_map(|&(a, b)| [(a, b), (b, a)]);
+        let fault = LinkFault::CUT;
+        let links = ways.map(|(from, to)| FaultyLink { from, to, fault });
+        self.script
+            .add(CLIENT, What::Links(links.collect()), |_| {});
+    }
+
+    /// Node 2 wins a term this many milliseconds from now.
+    fn elect(&mut self, term: u64, after_ms: f64, cause: CampaignCause) {
+        // The election itself takes seven points, each a millisecond.
+        self.script.now_ms += after_ms - 7.0;
+        self.script.detail = Some(Detail::Campaign(cause));
+        self.script.elect(term);
+    }
+
+    fn update(&mut self) {
+        let changed_ms = self.script.history.points.take_changed_ms();
+        self.results.update(&self.script.history, changed_ms);
+    }
+
+    /// The closed rows, oldest first.
+    fn rows(&mut self) -> Vec<String> {
+        self.update();
+        let rows = self.results.rows().iter();
+        rows.map(|row| RowText::new(row).in_short()).collect()
+    }
+
+    fn open(&mut self, position: usize) -> String {
+        self.update();
+        RowText::new(&self.results.rows()[position]).all()
+    }
+}
+
+fn write(number: u64, at_ms: f64, outcome: Option<WriteOutcome>) -> Input {
+    Input::Write(UnansweredWrite {
+        number,
+        sent_ms: at_ms - 5_000.0,
+        at_ms,
+        label: "city = Oslo".to_owned(),
+        kind: RequestKind::Put,
+        has_timed_out: true,
+        outcome,
+    })
+}
+
+#[test]
+fn two_failovers_stay_side_by_side_with_the_setting_between_them() {
+    let mut tab = Tab::new();
+    tab.end(1, Ending::Crashed);
+    tab.elect(3, 50.0, CampaignCause::Succession(1));
+    tab.restart(1);
+    tab.configure(&Change::of(&[("succession", "off")]));
+    tab.end(2, Ending::Crashed);
+    tab.update();
+    tab.restart(2);
+    tab.elect(4, 619.0, CampaignCause::Timeout);
+    assert_eq!(
+        tab.rows(),
+        [
+            "Node 1, the leader, crashed. 0.05 s until node 2 took over. Node 2 took over by instant failover.",
+            "Node 1 restarted.",
+            "“Instant failover” was switched off.",
+            "Node 2, the leader, crashed. 0.62 s until node 2 led again. Node 2 led again after an election timeout.",
+            "Node 2 restarted.",
+        ]
+    );
+    let settings = tab.results.rows().iter().flat_map(|row| &row.settings);
+    let had_instant_failover = Vec::from_iter(settings.map(|it| it.succession));
+    assert_eq!(had_instant_failover, [true, true, false, false, false]);
+}
+
+#[test]
+fn only_a_failover_that_is_shorter_than_the_election_timeout_is_explained() {
+    for (after_ms, is_explained) in [(380.0, true), (620.0, false)] {
+        let mut tab = Tab::new();
+        tab.end(1, Ending::Crashed);
+        tab.elect(3, after_ms, CampaignCause::Timeout);
+        let text = tab.open(0);
+        assert_eq!(text.contains("only every 200 ms"), is_explained, "{text}");
+    }
+}
+
+#[test]
+fn a_leader_that_steps_down_stays_in_the_row_of_its_own_fault() {
+    let mut tab = Tab::new();
+    tab.cut(&[(1, 2), (1, 3)]);
+    tab.elect(3, 580.0, CampaignCause::Timeout);
+    tab.script
+        .add(1, What::Became, |it| it.role = Role::Follower);
+    tab.cut(&[]);
+    tab.configure(&Change::of(&[("check_quorum", "off")]));
+    tab.cut(&[(2, 1), (2, 3)]);
+    assert_eq!(
+        tab.rows(),
+        [
+            "Node 1, the leader, was cut off. 0.58 s until node 2 took over. Node 2 took over after an election timeout.",
+            "Node 1 was reconnected.",
+            "“Check quorum” was switched off.",
+            "Node 2, the leader, was cut off. That cost node 2 its majority.",
+        ]
+    );
+    assert!(tab.open(0).contains("Node 1 stepped down by itself."));
+    assert!(!tab.open(3).contains("stepped down"));
+}
+
+#[test]
+fn an_old_leader_steps_down_and_catches_up_in_the_row_of_the_repair() {
+    let mut tab = Tab::new();
+    tab.cut(&[(1, 2), (1, 3)]);
+    tab.elect(3, 580.0, CampaignCause::Timeout);
+    let commit = |tab: &mut Tab, node| {
+        let what = What::Committed { first: 5 };
+        tab.script
+            .add(node, what, |it| (it.last, it.commit) = (5, 5));
+    };
+    commit(&mut tab, 2);
+    tab.cut(&[]);
+    tab.script.add(1, What::Became, |it| {
+        (it.role, it.term) = (Role::Follower, 3)
+    });
+    assert_eq!(
+        tab.rows()[1],
+        "Node 1 was reconnected. Node 1 heard of a later term, and stepped down."
+    );
+    commit(&mut tab, 1);
+    assert!(tab.rows()[1].starts_with("Node 1 was reconnected, and caught up."));
+    // It has caught up, so a later snapshot has another reason.
+    let installed = NodeEvent::SnapshotInstalled { index: 9 };
+    tab.script.add(1, What::Event(installed), |_| {});
+    assert_eq!(
+        tab.rows()[2],
+        "Node 1 installed the leader's snapshot at index 9."
+    );
+}
+
+#[test]
+fn an_election_that_no_fault_explains_has_its_own_row() {
+    let mut tab = Tab::new();
+    let slow = model::DiskFault::delay(900.0);
+    tab.occur(1, Occurrence::Disk(slow));
+    tab.end(3, Ending::Crashed);
+    tab.restart(3);
+    tab.elect(3, 600.0, CampaignCause::Timeout);
+    assert_eq!(
+        tab.rows(),
+        [
+            "Node 1's disk was slowed by 900 ms per write.",
+            "Node 3 crashed. Node 1, the leader, kept its majority.",
+            "Node 3 restarted.",
+            "Node 2 won term 3. Node 2 took over after an election timeout.",
+        ]
+    );
+}
+
+#[test]
+fn a_lost_majority_and_its_return_are_told() {
+    let mut tab = Tab::new();
+    tab.script
+        .add(2, What::Paused, |it| it.state = State::Paused);
+    tab.end(3, Ending::Crashed);
+    tab.script
+        .add(2, What::Paused, |it| it.state = State::Running);
+    assert_eq!(
+        tab.rows(),
+        [
+            "Node 2 was paused. Node 1, the leader, kept its majority.",
+            "Node 3 crashed. That left no majority, which a write needs to be committed.",
+            "Node 2 was resumed. That brought a majority back.",
+        ]
+    );
+}
+
+#[test]
+fn a_row_keeps_its_id_when_its_cause_becomes_known_later() {
+    let mut tab = Tab::new();
+    tab.end(1, Ending::Unknown);
+    tab.elect(3, 50.0, CampaignCause::Succession(1));
+    assert!(tab.rows()[0].starts_with("Node 1, the leader, went down."));
+    let id = tab.results.rows()[0].id;
+    let end = Point::new(
+        tab.script.now_ms + 9_000.0,
+        1,
+        0,
+        What::Ended(Ending::TabClosed),
+    );
+    tab.script.history.add_points(vec![end]);
+    tab.restart(1);
+    assert_eq!(tab.rows().len(), 2);
+    tab.occur(1, Occurrence::Revived);
+    assert!(tab.rows()[0].starts_with("Node 1, the leader, crashed with its tab. 0.05 s"));
+    assert!(tab.open(0).ends_with("Node 1 restarted automatically."));
+    assert_eq!(
+        Vec::from_iter(tab.results.rows().iter().map(|row| row.id)),
+        [id]
+    );
+}
+
+#[test]
+fn a_leader_that_is_shut_down_passes_on_the_lead_in_one_row() {
+    let mut tab = Tab::new();
+    let asked_ms = tab.script.now_ms + 0.5;
+    tab.elect(3, 9.0, CampaignCause::Transfer(1));
+    tab.end(1, Ending::Stopped);
+    assert_eq!(tab.rows().len(), 2);
+    tab.send_at(asked_ms, Input::Occurred(1, Arc::new(Occurrence::Stopped)));
+    assert_eq!(
+        tab.rows(),
+        ["Node 1, the leader, was shut down. Node 1 passed the lead to node 2."]
+    );
+}
+
+#[test]
+fn a_crash_that_only_its_tab_knows_of_is_named() {
+    let mut tab = Tab::new();
+    tab.occur(3, Occurrence::Crashed);
+    tab.end(3, Ending::Unknown);
+    assert_eq!(
+        tab.rows(),
+        ["Node 3 crashed. Node 1, the leader, kept its majority."]
+    );
+}
+
+#[test]
+fn a_failure_is_told_apart_from_a_failed_start() {
+    let mut tab = Tab::new();
+    let failed = || Occurrence::Failed {
+        problem: "Its disk is full.".to_owned(),
+    };
+    tab.end(3, Ending::Unknown);
+    tab.occur(3, failed());
+    tab.end(2, Ending::Crashed);
+    tab.occur(2, failed());
+    let titles = tab.rows().into_iter();
+    let titles = titles.map(|row| row.split_once('.').unwrap().0.to_owned());
+    assert_eq!(
+        Vec::from_iter(titles),
+        ["Node 3 failed", "Node 2 crashed", "Node 2 could not start"]
+    );
+}
+
+#[test]
+fn a_write_keeps_its_row_while_its_outcome_changes() {
+    let mut tab = Tab::new();
+    let at_ms = tab.script.now_ms + 0.5;
+    tab.send(write(1, at_ms, None));
+    tab.end(3, Ending::Crashed);
+    assert!(tab.rows()[0].starts_with("city = Oslo timed out. Still open."));
+    let discarded = || Some(WriteOutcome::Discarded(Discarded::GivenUp));
+    tab.send(write(1, at_ms, discarded()));
+    assert_eq!(
+        tab.rows()[..1],
+        ["city = Oslo timed out. Discarded. It will never take effect."]
+    );
+    tab.send(Input::Clear);
+    tab.send(write(1, at_ms, discarded()));
+    assert!(tab.rows().is_empty());
+}
+
+#[test]
+fn a_preset_is_one_row() {
+    let mut tab = Tab::new();
+    for preset in [Behaviour::Servers, Behaviour::Paper] {
+        tab.configure(&tab.settings.change_to_behaviour(preset));
+    }
+    tab.configure(&Change::of(&[("tick_ms", "20")]));
+    let rows = tab.rows();
+    assert_eq!(
+        rows[..2],
+        [
+            "The preset became “Ordinary servers”.",
+            "The preset became “The paper”."
+        ]
+    );
+    assert!(
+        rows[2].starts_with("“Election timeout” went from"),
+        "{rows:?}"
+    );
+    assert!(tab.open(0).contains("“Instant failover” was switched off."));
+}
+
+#[test]
+fn a_measurement_is_one_row() {
+    let mut tab = Tab::new();
+    tab.send(Input::Series(Some(SeriesKind::Measurement)));
+    for _ in 0..2 * REPORTS_MAX {
+        tab.end(3, Ending::Crashed);
+        tab.restart(3);
+        tab.occur(3, Occurrence::Revived);
+        tab.update();
+    }
+    assert_eq!(tab.rows(), ["A measurement is running."]);
+    tab.send(Input::Series(None));
+    tab.end(3, Ending::Crashed);
+    assert_eq!(tab.rows()[0], "A measurement ran for 2 s.");
+    assert_eq!(tab.rows().len(), 2);
+}
+
+#[test]
+fn many_crashes_keep_the_newest_rows_even_if_the_recording_drops_them() {
+    let mut tab = Tab::new();
+    for round in 0..3 * ROWS_MAX {
+        tab.end(3, Ending::Crashed);
+        tab.restart(3);
+        tab.occur(
+            3,
+            Occurrence::Disk(model::DiskFault::delay(round as f64 + 1.0)),
+        );
+        tab.update();
+        tab.script.history.points.keep_newest(20);
+    }
+    let rows = tab.rows();
+    assert_eq!(rows.len(), ROWS_MAX);
+    assert!(tab.results.reports.len() <= REPORTS_MAX);
+    let crashes = rows.iter().filter(|row| row.starts_with("Node 3 crashed."));
+    assert_eq!(crashes.count(), ROWS_MAX / 3);
+    assert_eq!(
+        rows[ROWS_MAX - 1],
+        "Node 3's disk was slowed by 300 ms per write."
+    );
+}
+
+#[test]
+fn a_failover_can_be_replayed_until_the_recording_drops_its_beginning() {
+    let mut tab = Tab::new();
+    tab.end(1, Ending::Crashed);
+    tab.elect(3, 50.0, CampaignCause::Succession(1));
+    for (kept, is_replayable) in [(8, true), (7, false)] {
+        tab.update();
+        tab.script.history.points.keep_newest(kept);
+        let won_ms = tab.results.rows()[0].replayable_ms(&tab.script.history);
+        assert_eq!(won_ms.is_some(), is_replayable);
+    }
+}
+
+#[test]
+fn the_future_of_a_simulation_disappears() {
+    let mut tab = Tab::new();
+    tab.end(1, Ending::Crashed);
+    let keeps_ms = tab.script.now_ms + 10.0;
+    tab.elect(3, 600.0, CampaignCause::Timeout);
+    tab.configure(&Change::of(&[("pre_vote", "off")]));
+    tab.send(write(1, tab.script.now_ms, None));
+    assert_eq!(tab.rows().len(), 3);
+    tab.script.history.rewind(keeps_ms);
+    tab.send_at(keeps_ms, Input::Jumped(Arc::default()));
+    assert_eq!(tab.rows(), ["Node 1, the leader, crashed."]);
+}
+
+#[test]
+fn a_saved_recording_has_the_rows_of_its_recorded_events() {
+    let mut tab = Tab::new();
+    tab.end(1, Ending::Crashed);
+    tab.elect(3, 50.0, CampaignCause::Succession(1));
+    tab.restart(1);
+    let saved = Results::of_recording(&tab.script.history);
+    let saved = saved.rows().iter().map(|row| RowText::new(row).in_short());
+    assert_eq!(Vec::from_iter(saved), tab.rows());
+}
+
+#[test]
+fn changes_of_links_are_named_as_a_visitor_would() {
+    let mut tab = Tab::new();
+    tab.cut(&[(2, 3)]);
+    tab.cut(&[(2, 3), (1, 3)]);
+    tab.cut(&[(2, 3), (1, 3), (1, 2)]);
+    tab.cut(&[]);
+    let fault = LinkFault {
+        delay_ms: 40.0,
+        ..LinkFault::default()
+    };
+    let slow = vec![FaultyLink {
+        from: 3,
+        to: 1,
+        fault,
+    }];
+    tab.script.add(CLIENT, What::Links(slow), |_| {});
+    tab.cut(&[]);
+    tab.update();
+    let titles = tab.results.rows().iter().map(|row| RowText::new(row).title);
+    assert_eq!(
+        Vec::from_iter(titles),
+        [
+            "The link between nodes 2 and 3 was cut.",
+            "Node 3 was cut off.",
+            "The network was split into 3 parts.",
+            "Nodes 2 and 3 were reconnected.",
+            "The link from node 3 to node 1 was made slow or unreliable.",
+            "The link from node 3 to node 1 was healed.",
+        ]
+    );
+}
+
+#[test]
+fn markdown_has_times_and_settings_and_keeps_user_text_as_text() {
+    let mut tab = Tab::new();
+    let Input::Write(mut typed) = write(1, tab.script.now_ms + 0.5, None) else {
+        unreachable!()
+    };
+    typed.label = "`<b>*a*\n = ``[x](y)".to_owned();
+    tab.send(Input::Write(typed));
+    tab.configure(&Change::of(&[("succession", "off")]));
+    tab.update();
+    let text = markdown(tab.results.rows(), crate::text::time::seconds);
+    let lines = Vec::from_iter(text.lines().filter(|line| !line.is_empty()));
+    assert_eq!(
+        lines[1],
+        "Settings: preset “Browser tabs”, election timeout: 500 ms."
+    );
+    assert!(
+        lines[2].starts_with("- 2 s **``` `<b>*a*  = ``[x](y) ``` timed out.** Still open."),
+        "{text}"
+    );
+    assert!(
+        lines[3].ends_with("election timeout: 500 ms, without instant failover."),
+        "{text}"
+    );
+    assert_eq!(
+        lines[4..],
+        ["- 2 s **“Instant failover” was switched off.**"]
+    );
+}
