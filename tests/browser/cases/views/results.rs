@@ -299,7 +299,7 @@ pub async fn the_list_follows_a_simulation_and_its_recording(case: &Case) -> Res
         .await?;
     lists(&viewer, &["took over"]).await?;
     viewer.press("failover-replay").await?;
-    viewer.says("narrator", "the leader, crashes").await?;
+    viewer.says("replay", "the leader, crashes").await?;
     viewer.press("close-run").await?;
     lists(&viewer, &["crashed", "restarted"]).await.map(drop)
 }

@@ -84,7 +84,7 @@ pub fn Guide(
     summary: Memo<Summary>,
     marked: Marked,
     measuring: Measuring,
-    /// The narrator, and the result of a failover.
+    /// The narrator.
     children: Children,
 ) -> impl IntoView {
     let library = guide.library;
