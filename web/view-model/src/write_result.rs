@@ -203,6 +203,9 @@ fn brief(outcome: &WriteOutcome, kind: RequestKind) -> &'static str {
             _ => "It has taken effect.",
         },
         WriteOutcome::Discarded(_) => "It will never take effect.",
+        WriteOutcome::Open(Whereabouts::Held {
+            is_overruled: true, ..
+        }) => "A newer leader will replace its entry.",
         WriteOutcome::Open(_) => "It may still take effect.",
         WriteOutcome::Unknown(_) => "Read the key to see its current value.",
     }

@@ -108,11 +108,12 @@ pub const CASES: &[Entry] = &[
     .waiting(),
     entry!(
         CHROMIUM,
-        write_outcomes::a_repeated_write_names_the_first_one
+        write_outcomes::a_repeated_swap_keeps_the_first_outcome
     )
     .waiting(),
     entry!(CHROMIUM, write_outcomes::a_nodes_view_follows_its_write),
     entry!(CHROMIUM, write_outcomes::a_held_key_sends_one_edit),
+    entry!(CHROMIUM, write_outcomes::outcomes_go_back_in_time),
     entry!(CHROMIUM, write_outcomes::an_overtaken_write_is_reported),
     entry!(
         CHROMIUM,

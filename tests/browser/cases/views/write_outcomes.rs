@@ -2,7 +2,25 @@
 
 use tabraft_browser_tests::prelude::*;
 
-/// A cut-off leader has the write in its log. Once it is reconnected, the page says that the write was discarded.
+/// Waits until the rows of writes in *What happened* make claims that begin like these, newest first. Returns the rows' texts.
+async fn write_rows(tab: &Tab, expected: &[&str]) -> Result<Vec<String>> {
+    let look =
+        "const rows = document.querySelectorAll('[data-testid=results-row][data-kind=write]');
+        return [...rows].map((row) => [row.dataset.claims, row.textContent])";
+    eventually("the rows of writes", SOON, async || {
+        let rows: Vec<(String, String)> = tab.query(look).await?;
+        let mut pairs = rows.iter().zip(expected);
+        ensure!(
+            rows.len() == expected.len() && pairs.all(|((claims, _), it)| claims.starts_with(it)),
+            "{rows:?}"
+        );
+        Ok(rows.into_iter().map(|(_, text)| text).collect())
+    })
+    .await
+}
+
+/// A cut-off leader has the write in its log. Once it is reconnected, the page says that the write was discarded, although the
+/// visitor has read the key meanwhile.
 pub async fn a_replaced_write_is_discarded(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&check_quorum=off").await?;
     let old = tab.healthy(3).await?;
@@ -19,15 +37,17 @@ pub async fn a_replaced_write_is_discarded(case: &Case) -> Result<()> {
     tab.says("result", "city = Oslo timed out").await?;
     let copy = format!("LogCopy {{ node: {old}, index: {index} }}");
     let held = format!("Open(Held {{ copies: [{copy}], is_only: true");
-    tab.claims("result", &format!("Failed TIMEOUT outcome={held}"))
-        .await?;
+    write_rows(&tab, &[&held]).await?;
     tab.picture("write-timed-out").await?;
+    tab.press("get").await?;
+    tab.says("result", "Rome").await?;
+    let only = format!("Only node {old} has it, as entry {index}.");
+    tab.says_all("results", &["city = Oslo", "Still open", &only])
+        .await?;
 
     tab.call("heal", json!([])).await?;
-    tab.says("result", "city = Oslo was discarded").await?;
-    let replaced = format!("Discarded(Replaced({copy}))");
-    tab.claims("result", &format!("Failed TIMEOUT outcome={replaced}"))
-        .await?;
+    write_rows(&tab, &[&format!("Discarded(Replaced({copy}))")]).await?;
+    tab.says("result", "Rome").await?;
     tab.picture("write-discarded").await?;
     tab.says(&format!("log-{old}"), "cancel write: city")
         .await?;
@@ -208,24 +228,63 @@ pub async fn an_open_call_keeps_a_timed_out_write_alive(case: &Case) -> Result<(
     tab.claims("write-order", "certain=false").await.map(drop)
 }
 
-/// The visitor presses *Write* again after a timeout. What becomes of the second write says nothing about the first.
-pub async fn a_repeated_write_names_the_first_one(case: &Case) -> Result<()> {
+/// The visitor presses *Compare and swap* again after a timeout. The second one changes nothing, because the first was committed.
+pub async fn a_repeated_swap_keeps_the_first_outcome(case: &Case) -> Result<()> {
     let tab = case
         .open_healthy(3, "&check_quorum=off&revive=manual")
         .await?;
     let leader = tab.healthy(3).await?;
     tab.put("city", "Bern").await?;
-    tab.call_each("crash", (1..=3).filter(|id| *id != leader))
+    let index = tab.agreement(3).await?.applied + 1;
+    let followers = Vec::from_iter((1..=3).filter(|id| *id != leader));
+    tab.call_each("pause", followers.clone()).await?;
+    for (field, text) in [("key", "city"), ("value", "Oslo"), ("expected", "Bern")] {
+        tab.fill(field, text).await?;
+    }
+    tab.press("cas").await?;
+    write_rows(&tab, &["Open(Held"]).await?;
+    // One script does both, because the second call times out after 5 seconds.
+    let again = "document.querySelector('[data-testid=cas]').click();
+        await tabraft.resume(args)";
+    tab.run(again, json!(followers[0])).await?;
+    tab.says("result", "swap city changed nothing").await?;
+    let rows = write_rows(&tab, &[&format!("Committed {{ index: {index},")]).await?;
+    // The second swap erases the first one's answer, unless the page has asked in between.
+    ensure!(rows[0].contains("comparison matched"), "{rows:?}");
+    tab.picture("repeated-swap").await?;
+    tab.ensure_value("city", "Oslo").await
+}
+
+/// Two writes wait at once. Going back in time takes back their outcomes, and then the writes themselves.
+pub async fn outcomes_go_back_in_time(case: &Case) -> Result<()> {
+    let tab = case
+        .open("main", "&engine=sim&nodes=3&seed=7&check_quorum=off")
         .await?;
+    let time = async |options: Value| -> Result<u64> {
+        let script = "return Math.floor((await tabraft.time(args)).ms)";
+        tab.eval(script, options).await
+    };
+    let leader = tab.healthy(3).await?;
+    tab.put("city", "Bern").await?;
+    let followers = Vec::from_iter((1..=3).filter(|id| *id != leader));
+    tab.call_each("pause", followers.clone()).await?;
+    let before = time(json!({ "plays": false })).await?;
     for value in ["Oslo", "Rome"] {
-        tab.fill("key", "city").await?;
         tab.fill("value", value).await?;
         tab.press("put").await?;
-        tab.says("result", &format!("city = {value}")).await?;
-        tab.fails("result", "TIMEOUT").await?;
+        tab.says("result", value).await?;
     }
-    tab.says("write-order", "city = Oslo").await?;
-    tab.picture("repeated-write").await
+    time(json!({ "plays": true, "speed": 10 })).await?;
+    write_rows(&tab, &["Open(Held"; 2]).await?;
+    let while_open = time(json!({ "plays": false })).await?;
+    tab.call("resume", json!([followers[0]])).await?;
+    time(json!({ "plays": true })).await?;
+    write_rows(&tab, &["Committed"; 2]).await?;
+
+    time(json!({ "to": while_open - 1 })).await?;
+    write_rows(&tab, &["Open(Held"; 2]).await?;
+    time(json!({ "to": before - 1 })).await?;
+    write_rows(&tab, &[]).await.map(drop)
 }
 
 /// Holding Enter sends one write. An edit that has changed its key is shown on the map as committed.

@@ -11,8 +11,6 @@ pub enum Progress {
     Waiting,
     /// The call has ended without an answer, and the write may have taken effect.
     Unanswered,
-    /// The same, but a later write has cancelled all copies that would arrive after it.
-    Cancelled,
     /// The write was committed at this index.
     Answered {
         index: u64,
@@ -58,15 +56,13 @@ impl WriteOrder {
             .filter(|write| write.progress == Progress::Waiting);
         let busy_keys = Vec::from_iter(waiting.map(|write| write.key.clone()));
         self.0.retain(|write| match write.progress {
-            Progress::Unanswered | Progress::Cancelled => write.key == key,
+            Progress::Unanswered => {
+                let is_cancelled =
+                    cancels_until_ms.is_some_and(|until_ms| write.sent_ms < until_ms);
+                write.key == key && !is_cancelled
+            }
             _ => busy_keys.contains(&write.key),
         });
-        for write in &mut self.0 {
-            let is_cancelled = cancels_until_ms.is_some_and(|until_ms| write.sent_ms < until_ms);
-            if write.progress == Progress::Unanswered && is_cancelled {
-                write.progress = Progress::Cancelled;
-            }
-        }
     }
 
     pub fn on_sent(&mut self, write: SentWrite) {
@@ -79,34 +75,10 @@ impl WriteOrder {
     /// A write whose outcome is known keeps that outcome, even if its call times out afterwards.
     pub fn on_progress(&mut self, number: u64, progress: Progress) {
         if let Some(write) = self.0.iter_mut().find(|write| write.number == number)
-            && !matches!(write.progress, Progress::Answered { .. } | Progress::Failed)
+            && matches!(write.progress, Progress::Waiting | Progress::Unanswered)
         {
             write.progress = progress;
         }
-        // This write has replaced the key's value, so it no longer matters what became of the writes before it.
-        if let Progress::Answered {
-            has_effect: true, ..
-        } = progress
-        {
-            self.0
-                .retain(|write| write.progress != Progress::Cancelled || write.number > number);
-        }
-    }
-
-    /// A warning for the write with this number, if it has failed or has no answer, and an earlier write to its key has no answer
-    /// either. Without it, a visitor who has pressed *Write* twice would take "was discarded" for the outcome of both.
-    pub fn earlier_doubt(&self, number: u64) -> Option<String> {
-        let last = self.0.iter().find(|write| write.number == number)?;
-        let earlier = self.0.iter().rfind(|write| {
-            let has_no_answer = matches!(
-                write.progress,
-                Progress::Waiting | Progress::Unanswered | Progress::Cancelled
-            );
-            has_no_answer && write.key == last.key && write.number < number
-        })?;
-        matches!(last.progress, Progress::Unanswered | Progress::Failed).then(|| {
-            format!("Your earlier request “{}” got no answer either. It may take effect even if this one doesn't.", earlier.label)
-        })
     }
 
     /// Returns what the visitor must know about the order. A certain reordering comes before a possible one.
@@ -254,36 +226,7 @@ mod tests {
             send(&mut order, 1, "n", true);
             order.on_progress(1, Progress::Unanswered);
             order.on_request("n", Some(oldest_call_ms));
-            assert_eq!(order.0[0].progress == Progress::Unanswered, is_alive);
+            assert_eq!(!order.0.is_empty(), is_alive);
         }
-    }
-
-    #[test]
-    fn an_earlier_write_with_a_known_outcome_is_not_in_doubt() {
-        let mut order = WriteOrder::default();
-        for number in [1, 2] {
-            send(&mut order, number, "n", true);
-            order.on_progress(number, Progress::Unanswered);
-        }
-        assert!(order.earlier_doubt(2).is_some());
-        order.on_progress(1, Progress::Failed);
-        assert_eq!(order.earlier_doubt(2), None);
-    }
-
-    #[test]
-    fn a_discarded_write_says_nothing_about_an_earlier_one() {
-        let mut order = WriteOrder::default();
-        send(&mut order, 1, "n", true);
-        order.on_progress(1, Progress::Unanswered);
-        assert_eq!(order.earlier_doubt(1), None);
-        send(&mut order, 2, "n", true);
-        assert_eq!(order.earlier_doubt(2), None);
-        order.on_progress(2, Progress::Failed);
-        assert!(order.earlier_doubt(2).unwrap().contains("“1”"));
-        send(&mut order, 3, "n", true);
-        order.on_progress(3, committed(10));
-        send(&mut order, 4, "n", true);
-        order.on_progress(4, Progress::Failed);
-        assert_eq!(order.earlier_doubt(4), None);
     }
 }

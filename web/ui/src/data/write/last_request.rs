@@ -233,7 +233,7 @@ impl Begun {
 }
 
 /// The result of the last request, below a heading that names the request. A warning follows if an earlier write came after it,
-/// or has no answer.
+/// or still can.
 #[component]
 pub fn RequestResult(
     last: LastRequest,
@@ -243,18 +243,11 @@ pub fn RequestResult(
 ) -> impl IntoView {
     let title = Memo::new(move |_| last.title(is_detailed));
     let reordering = Memo::new(move |_| last.order.read().reordering());
-    let warning = Memo::new(move |_| {
-        let doubt = || last.order.read().earlier_doubt(last.number.get_value());
-        reordering
-            .get()
-            .map(|found| found.sentence())
-            .or_else(doubt)
-    });
     let claims = move || Some(format!("certain={}", reordering.get()?.indexes.is_some()));
     view! {
         <ActionMessage action=last.action hook="result" title />
         <p class="reordered" role="status" data-testid="write-order" data-claims=claims>
-            {move || warning.get().map(|sentence| visible_text::sentence(&sentence))}
+            {move || reordering.get().map(|found| visible_text::sentence(&found.sentence()))}
         </p>
     }
 }
