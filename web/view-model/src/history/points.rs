@@ -120,8 +120,8 @@ impl Points {
 
     pub fn keep_newest(&mut self, count: usize) {
         if self.all.len() > count {
-            let dropped = self.all.drain(..self.all.len() - count);
-            self.dropped_ms = dropped.last().map(|point| point.at_ms);
+            let last = self.all.drain(..self.all.len() - count).next_back();
+            self.dropped_ms = last.map(|point| point.at_ms);
             self.lanes.forget_before(self.all[0].at_ms);
         }
     }

@@ -1,5 +1,7 @@
 //! The sentences of a row. They are in the past tense, so they stay true whatever happens later.
 
+use std::collections::BTreeSet;
+
 use tabraft::node::facts::{CampaignCause, Recovery};
 
 use super::row::{Cause, Down, Effect, Election, Members, Row, SeriesKind};
@@ -538,34 +540,31 @@ fn disk(node: u64, fault: &DiskFault) -> RowText {
 }
 
 fn members(before: &Members, after: &Members) -> RowText {
-    let list = |ids: &[u64], is_wanted: &dyn Fn(&u64) -> bool| {
-        Vec::from_iter(ids.iter().copied().filter(is_wanted))
-    };
-    let old = Vec::from_iter(before.ids());
+    let all = BTreeSet::from_iter(before.ids().chain(after.ids()));
+    let is_voter = |members: &Members, id| members.has(id).then(|| members.voters.contains(&id));
     let changes = [
         (
-            list(&after.learners, &|id| !before.learners.contains(id)),
-            ("became a learner", "became learners"),
+            None,
+            Some(false),
+            "joined as a learner",
+            "joined as learners",
         ),
+        (None, Some(true), "joined as a voter", "joined as voters"),
+        (Some(false), Some(true), "became a voter", "became voters"),
         (
-            list(&after.voters, &|id| !before.voters.contains(id)),
-            ("became a voter", "became voters"),
+            Some(true),
+            Some(false),
+            "became a learner",
+            "became learners",
         ),
-        (
-            list(&old, &|id| !after.has(*id)),
-            ("was removed", "were removed"),
-        ),
+        (Some(true), None, "was removed", "were removed"),
+        (Some(false), None, "was removed", "were removed"),
     ];
-    let mut sentences =
-        changes
-            .iter()
-            .filter(|(ids, _)| !ids.is_empty())
-            .map(
-                |(ids, (one, many))| match ids.iter().all(|id| !before.has(*id)) {
-                    true => with_verb(ids, one, many).replace("became", "joined as"),
-                    false => with_verb(ids, one, many),
-                },
-            );
+    let mut sentences = changes.into_iter().filter_map(|(old, new, one, many)| {
+        let fits = |id: &u64| (is_voter(before, *id), is_voter(after, *id)) == (old, new);
+        let ids = Vec::from_iter(all.iter().copied().filter(fits));
+        (!ids.is_empty()).then(|| with_verb(&ids, one, many))
+    });
     let mut text = RowText::titled(Kind::Members, sentences.next().unwrap_or_default());
     sentences.for_each(|sentence| text.say(sentence + "."));
     if before.voters != after.voters {

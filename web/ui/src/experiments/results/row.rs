@@ -187,7 +187,7 @@ fn Buttons(
                 </button>
             </Show>
             <Show when=move || fault.get().is_some()>
-                <button type="button" data-testid="failover-measure" on:click=move |_| measuring.repeat(fault.get_untracked())>
+                <button class="measures" type="button" data-testid="failover-measure" on:click=move |_| measuring.repeat(fault.get_untracked())>
                     {label!(measure_it)}
                 </button>
             </Show>
