@@ -214,9 +214,8 @@ fn brief(outcome: &WriteOutcome, kind: RequestKind) -> &'static str {
 fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
     match outcome {
         WriteOutcome::Committed { index, effect } => {
-            let stored = format!(
-                "The client had stopped waiting, but a majority stored it as entry {index}."
-            );
+            let stored =
+                format!("The client got no answer, but a majority stored it as entry {index}.");
             match (kind, effect) {
                 (RequestKind::Swap | RequestKind::Edit, None) => format!(
                     "{stored} Whether the comparison matched is unknown, because the nodes no longer have its answer."

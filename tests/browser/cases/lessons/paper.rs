@@ -191,7 +191,7 @@ pub async fn differences_are_told(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     let old = tab.healthy(3).await?;
     tab.isolate(old, 3).await?;
-    tab.claims("differences", &format!("StepDown {{ node: {old}"))
+    tab.claims("differences", &format!("CheckQuorum {{ node: {old}"))
         .await?;
     tab.claims("differences", "PreVote").await?;
     let (new, _) = tab.leader_other_than(&[old]).await?;

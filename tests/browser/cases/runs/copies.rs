@@ -39,6 +39,11 @@ pub async fn the_real_cluster_keeps_running(case: &Case) -> Result<()> {
     copy.call("time", json!([{ "plays": true, "speed": 4 }]))
         .await?;
     copy.ensure_value("early", "1").await?;
+    let rows = crate::views::results::rows(&copy).await?;
+    ensure!(
+        rows.iter().all(|row| row.kind != "repair"),
+        "the copy has restarted nothing: {rows:?}"
+    );
     copy.ensure_absent("late").await?;
     copy.call("crash", json!([leader])).await?;
     copy.leader_other_than(&[leader]).await?;

@@ -115,7 +115,7 @@ pub async fn a_remark_stays_in_its_row(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&tick_ms=100").await?;
     let first = tab.healthy(3).await?;
     tab.isolate(first, 3).await?;
-    tab.claims("differences", &format!("StepDown {{ node: {first}"))
+    tab.claims("differences", &format!("CheckQuorum {{ node: {first}"))
         .await?;
     tab.leader_other_than(&[first]).await?;
     tab.call("heal", json!([])).await?;
@@ -300,6 +300,7 @@ pub async fn the_list_follows_a_simulation_and_its_recording(case: &Case) -> Res
     lists(&viewer, &["took over"]).await?;
     viewer.press("failover-replay").await?;
     viewer.says("replay", "the leader, crashes").await?;
+    viewer.press("replay-skip").await?;
     viewer.press("close-run").await?;
     lists(&viewer, &["crashed", "restarted"]).await.map(drop)
 }

@@ -13,6 +13,8 @@ const SEARCHED: usize = 2_048;
 pub enum Difference {
     PreVote,
     StepDown,
+    /// A step-down of a leader without a majority, while check quorum is on.
+    CheckQuorum,
     Lease,
     Retry,
     Salvage,
@@ -22,10 +24,13 @@ impl Difference {
     pub fn sentence(self, node: u64) -> String {
         match self {
             Self::PreVote => format!(
-                "Node {node} asked whether it could win (pre-vote). In the paper, each timeout starts a new term."
+                "Node {node} only asked whether it could win (pre-vote). In the Raft paper, it would have started a new term."
             ),
             Self::StepDown => format!(
-                "Node {node} stepped down by itself. In the paper, a leader stays until it hears of a later term."
+                "Node {node} stepped down by itself. In the Raft paper, it would have stayed until it heard of a later term."
+            ),
+            Self::CheckQuorum => format!(
+                "Node {node} stepped down by itself, as “Check quorum” asks of a leader without a majority. The Raft paper has no such rule."
             ),
             Self::Lease => format!(
                 "Node {node} had a leader, so it ignored a request for a vote or pre-vote. Section 6 of the paper adds this rule to figure 2."

@@ -2,6 +2,7 @@
 
 use super::{Claim, Loss, Scene};
 use crate::history::History;
+use crate::map::sides::sides;
 use crate::summary::Faults;
 use crate::summary::facts::Facts;
 use model::Role;
@@ -35,9 +36,14 @@ pub fn beginning(history: &History, before_ms: f64) -> Option<Scene> {
 }
 
 /// The cut that made a candidate campaign at a moment, although the leader kept its majority. A cut that the cluster
-/// has outlived, with an earlier try of that candidate, doesn't count.
+/// has outlived, with an earlier try of that candidate, doesn't count. Nor does a partition, which the candidate's term can't cross.
 pub fn partial_cut(history: &History, candidate: u64, began_ms: f64) -> Option<Scene> {
     let node = leader_at(history, began_ms)?;
+    let members = history.status_at(began_ms, "")?.ids(|node| node.member);
+    let sides = sides(&members, &history.faults_at(began_ms));
+    sides
+        .iter()
+        .find(|side| side.contains(&node) && side.contains(&candidate))?;
     let is_cut = |at_ms| history.is_cut((node, candidate), at_ms);
     let cut = changes(history, began_ms)
         .take_while(|point| is_cut(point.at_ms))

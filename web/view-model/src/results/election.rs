@@ -61,6 +61,7 @@ impl Results {
             winner,
             term,
             failover,
+            deposed: deposed_before(history, won_ms, term),
             has_hung_disk: old.is_some_and(|old| old.disk_fault.delay_ms >= DiskFault::HANG_MS),
         };
         self.add_effect(row, won_ms, Effect::Elected(election));
@@ -125,12 +126,52 @@ impl Results {
         let row = match repair.or(fault) {
             Some(row) => row,
             None if is_by_itself => self.add(at_ms, Cause::Unknown, reports),
-            // Hearing of a later term is an ordinary part of that term's election.
-            None => return,
+            None => return self.read_deposal(point, (old, new), history),
         };
         self.add_effect(row, at_ms, Effect::SteppedDown { node, is_by_itself });
         if is_by_itself {
-            self.add_effect(row, at_ms, Effect::Differs(Difference::StepDown, node));
+            let settings = self.settings_at(at_ms, reports);
+            let checks_quorum = settings.is_some_and(|it| it.rules().check_quorum);
+            let difference = if is_stranded && checks_quorum && repair.is_none() {
+                Difference::CheckQuorum
+            } else {
+                Difference::StepDown
+            };
+            self.add_effect(row, at_ms, Effect::Differs(difference, node));
+        }
+    }
+
+    /// Links a leader's step-down to the return of a node with a later term. Any other later term is part of an election.
+    fn read_deposal(
+        &mut self,
+        point: &Point,
+        (old, new): (NodeState, NodeState),
+        history: &History,
+    ) {
+        let (leader, at_ms) = (point.node, point.at_ms);
+        let led_then = |row: &Row| {
+            let then = history
+                .points
+                .lanes
+                .at(leader, row.at_ms)
+                .and_then(|it| it.state);
+            then.is_none_or(|(_, state)| (state.role, state.term) == (Role::Leader, old.term))
+        };
+        let newest_first = self.rows.iter().enumerate().rev();
+        let found = newest_first
+            .filter(|(_, row)| led_then(row))
+            .find_map(|(position, row)| {
+                row.effects().find_map(|effect| match *effect {
+                    Effect::Ahead { node, term } if old.term < term && term <= new.term => {
+                        Some((position, node))
+                    }
+                    _ => None,
+                })
+            });
+        if let Some((row, by)) = found
+            && self.newest(|row| row.cause.concerns(by)) == Some(row)
+        {
+            self.add_effect(row, at_ms, Effect::Deposed { leader, by });
         }
     }
 
@@ -181,13 +222,35 @@ impl Cause {
     }
 }
 
+/// The last leader before a victory, if it had stepped down for a term between its own and the winner's.
+fn deposed_before(history: &History, won_ms: f64, term: u64) -> Option<u64> {
+    let mut earlier = history.points.until(won_ms.next_down());
+    let last = earlier.find(|point| point.became(Role::Leader).is_some());
+    let (leader, since_ms) = match last {
+        Some(victory) => (victory.node, victory.at_ms),
+        None => history.samples.iter().rev().find_map(|sample| {
+            (sample.leader != 0 && sample.at_ms < won_ms).then_some((sample.leader, 0.0))
+        })?,
+    };
+    let later = history.points.lanes.after(leader, since_ms.next_down());
+    let mut states = later.take_while(|known| known.at_ms < won_ms && known.ending.is_none());
+    let mut led = None;
+    let new = states.find_map(|known| {
+        let (_, state) = known.state?;
+        if state.role == Role::Leader {
+            led = Some(state.term);
+        }
+        (led.is_some() && state.role != Role::Leader).then_some(state.term)
+    })?;
+    (led? < new && new < term).then_some(leader)
+}
+
 /// Whether the winner's cluster had a leader before. Its first election only forms it, also after a restore with new nodes.
 fn replaces_a_leader(history: &History, won_ms: f64, term: u64) -> bool {
     let members = before(history, won_ms).ids(|node| node.member);
     let is_same_cluster = |status: Status| members.iter().any(|id| is_member(&status, *id));
-    let led_earlier =
-        |point: &&Point| point.is_of_leader() && point.state.is_some_and(|state| state.term < term);
-    let recorded = history.points.until(won_ms).find(led_earlier);
+    let mut earlier = history.points.until(won_ms.next_down());
+    let recorded = earlier.find(|point| point.is_of_leader());
     // An idle leader records nothing.
     let has_leader = |sample: &&Sample| {
         sample

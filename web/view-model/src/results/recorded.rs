@@ -120,8 +120,9 @@ impl Results {
         }
         // A new node has no log. Without a recorded end, only a later term shows that the node has run before.
         let has_run = |state: NodeState| state.last > 0 && (has_ended || state.term > 1);
-        // In a saved recording, such a start can be that of the page itself.
-        if !point.state.is_some_and(has_run) || !has_ended && self.since_ms.is_infinite() {
+        // Such a start can also begin a saved recording, or a simulation that has copied real disks.
+        let knows_beginning = self.since_ms.is_finite() && !history.is_fine;
+        if !point.state.is_some_and(has_run) || !has_ended && !knows_beginning {
             return;
         }
         let recovery = match point.detail.as_deref() {
@@ -210,7 +211,7 @@ impl Results {
             };
             self.add_effect(row, at_ms, effect);
         }
-        if !has_majority(history, at_ms) {
+        if !has_majority(history, at_ms) && has_majority(history, at_ms.next_down()) {
             self.add_effect(row, at_ms, Effect::NoMajority);
         }
     }
@@ -228,6 +229,9 @@ impl Results {
             let (node, term) = (old.id, old.term);
             if old.role == Role::Leader && members().any(|other| other.term > term) {
                 self.add_effect(row, at_ms, Effect::StillLeads { node, term });
+            }
+            if members().any(|other| other.role == Role::Leader && other.term < term) {
+                self.add_effect(row, at_ms, Effect::Ahead { node, term });
             }
             if old.commit < commit {
                 self.add_effect(row, at_ms, Effect::Behind { node, commit });

@@ -151,7 +151,7 @@ pub enum Effect {
         leader: u64,
         term: u64,
     },
-    /// Just after the fault, no running node reached a majority.
+    /// Because of the fault, no running node reached a majority.
     NoMajority,
     /// Because of the repair, a running node reached a majority again.
     MajorityBack,
@@ -165,6 +165,16 @@ pub enum Effect {
     StillLeads {
         node: u64,
         term: u64,
+    },
+    /// At the repair, the node had this term, and a leader had an earlier one.
+    Ahead {
+        node: u64,
+        term: u64,
+    },
+    /// The leader has stepped down for the later term with which a node came back.
+    Deposed {
+        leader: u64,
+        by: u64,
     },
     /// At the repair, the node didn't know that the entries up to this index were committed.
     Behind {
@@ -196,6 +206,8 @@ pub struct Election {
     pub term: u64,
     /// `None` if the winner's campaign isn't recorded.
     pub failover: Option<Failover>,
+    /// The old leader, if it had stepped down for a later term that nobody won.
+    pub deposed: Option<u64>,
     /// Whether the old leader passed on the lead while its disk was hanging.
     pub has_hung_disk: bool,
 }

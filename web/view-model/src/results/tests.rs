@@ -170,7 +170,10 @@ fn a_leader_that_steps_down_stays_in_the_row_of_its_own_fault() {
             "Node 2, the leader, was cut off. That cost node 2 its majority.",
         ]
     );
-    assert!(tab.open(0).contains("Node 1 stepped down by itself."));
+    assert!(
+        tab.open(0)
+            .contains("Node 1 stepped down by itself, as “Check quorum”")
+    );
     assert!(!tab.open(3).contains("stepped down"));
 }
 
@@ -224,6 +227,46 @@ fn an_election_that_no_fault_explains_has_its_own_row() {
 }
 
 #[test]
+fn a_node_that_returns_with_a_later_term_deposes_the_leader() {
+    let mut tab = Tab::new();
+    tab.cut(&[(3, 1), (3, 2)]);
+    tab.script.add(3, What::Became, |it| {
+        (it.role, it.term) = (Role::Candidate, 7)
+    });
+    tab.cut(&[]);
+    tab.script.add(1, What::Became, |it| {
+        (it.role, it.term) = (Role::Follower, 7)
+    });
+    tab.elect(8, 600.0, CampaignCause::Timeout);
+    assert_eq!(
+        tab.rows()[1..],
+        [
+            "Node 3 was reconnected. Node 3 came back with a later term, so node 1, the leader, stepped down.",
+            "Node 2 won term 8. Node 1 had stepped down, because it heard of a later term that nobody won.",
+        ]
+    );
+}
+
+#[test]
+fn a_fault_is_not_blamed_for_a_majority_that_was_gone_before() {
+    let mut tab = Tab::new();
+    (1..=3)
+        .rev()
+        .for_each(|node| tab.end(node, Ending::Crashed));
+    assert_eq!(tab.rows()[2], "Node 1, the leader, crashed.");
+}
+
+#[test]
+fn a_node_that_moves_has_one_row() {
+    let mut tab = Tab::new();
+    tab.occur(3, Occurrence::HandedOver);
+    tab.end(3, Ending::Stopped);
+    assert_eq!(tab.rows(), ["Node 3 was told to move to another tab."]);
+    tab.restart(3);
+    assert_eq!(tab.rows(), ["Node 3 moved to another tab."]);
+}
+
+#[test]
 fn a_lost_majority_and_its_return_are_told() {
     let mut tab = Tab::new();
     tab.script
@@ -235,7 +278,7 @@ fn a_lost_majority_and_its_return_are_told() {
         tab.rows(),
         [
             "Node 2 was paused. Node 1, the leader, kept its majority.",
-            "Node 3 crashed. That left no majority, which a write needs to be committed.",
+            "Node 3 crashed. That left no majority, so no write could be committed.",
             "Node 2 was resumed. That brought a majority back.",
         ]
     );

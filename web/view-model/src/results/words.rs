@@ -17,6 +17,9 @@ use model::recording::point::Ending;
 use model::settings::{Setting, Settings};
 use model::{DiskFault, DiskFaultKind, Stored, label};
 
+/// The title of a node that moves, until it has arrived.
+const MOVING: &str = "was told to move to another tab";
+
 /// Decides a row's symbol and colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
@@ -265,14 +268,19 @@ impl RowText {
                     name(*leader)
                 ));
             }
-            Effect::NoMajority if !has_election => {
-                self.say("That left no majority, which a write needs to be committed.".to_owned())
+            Effect::NoMajority if !has_election && row.cause.is_fault() => {
+                self.say("That left no majority, so no write could be committed.".to_owned());
             }
             Effect::LostLeader { leader, .. }
                 if !has_election && !has(&Effect::NoMajority) && !row.cause.takes_down(*leader) =>
             {
                 self.say(format!("That cost node {} its majority.", name(*leader)));
             }
+            &Effect::Deposed { leader, by } => self.say(format!(
+                "Node {} came back with a later term, so node {}, the leader, stepped down.",
+                name(by),
+                name(leader)
+            )),
             Effect::MajorityBack => self.say("That brought a majority back.".to_owned()),
             &Effect::SteppedDown { node, .. } if self.title.is_empty() => {
                 self.title = format!("Node {} stepped down as leader", name(node));
@@ -327,9 +335,10 @@ impl RowText {
             _ if returned.is_empty() => {}
             Cause::Down {
                 how: Down::Moved, ..
-            } => self
-                .details
-                .push(format!("{} restarted{place}.", subject(&returned))),
+            } => {
+                let tab = place.strip_prefix(" in ").unwrap_or("another tab");
+                self.title = self.title.replace(MOVING, &format!("moved to {tab}"));
+            }
             _ => self.say(format!(
                 "{} restarted automatically{place}.",
                 subject(&returned)
@@ -361,17 +370,21 @@ impl RowText {
         if let Some(loss) = failover.loss().filter(|_| is_own_row) {
             self.title = loss;
         }
-        let took_over = format!("Node {winner} {}", failover.outcome());
+        let outcome = match election.deposed {
+            Some(old) if old == election.winner => "led again",
+            _ => failover.outcome(),
+        };
+        let took_over = format!("Node {winner} {outcome}");
         self.figure = failover.shown_time().map(|value| Figure {
             value,
-            caption: format!("until node {winner} {}", failover.outcome()),
+            caption: format!("until node {winner} {outcome}"),
             tone: Tone::Neutral,
         });
         let (brief, detail) = match failover.campaign_cause() {
             _ if failover.lacked_majority() => (
-                format!("{took_over} once a majority was back."),
+                format!("Writes stopped until a majority was back and node {winner} {outcome}."),
                 format!(
-                    "No leader could be elected until a majority was back. Then node {winner} won term {term}."
+                    "No write could be committed until a majority was back. Then node {winner} won term {term}."
                 ),
             ),
             Some(CampaignCause::Timeout) => (
@@ -397,7 +410,19 @@ impl RowText {
             ),
             None => (format!("{won}."), format!("{won}.")),
         };
-        self.brief = Some(brief);
+        // A row without a cause begins with the first thing that is known.
+        let deposal = election.deposed.filter(|_| is_own_row).map(|old| {
+            format!(
+                "Node {} had stepped down, because it heard of a later term that nobody won.",
+                name(old)
+            )
+        });
+        deposal.into_iter().for_each(|sentence| self.say(sentence));
+        if is_own_row && failover.transferred_by().is_some() {
+            brief.trim_end_matches('.').clone_into(&mut self.title);
+        } else {
+            self.brief.get_or_insert(brief);
+        }
         self.details.push(detail);
         if let Some(old) = failover.transferred_by().filter(|_| election.has_hung_disk) {
             // The recording doesn't say who asked for a transfer, so this doesn't claim that the disk caused it.
@@ -482,11 +507,13 @@ fn down(ids: &[u64], how: &Down, leader: Option<u64>) -> RowText {
         Down::Ended(Ending::Stopped) => titled("was shut down"),
         Down::Ended(Ending::Unknown) => titled("went down"),
         Down::Silent => titled("stopped answering"),
-        Down::Failed(problem) => titled("failed").with_details([problem]),
+        Down::Failed(problem) => {
+            titled("failed").with_details([format!("{} reported: {problem}", subject(ids))])
+        }
         Down::Frozen(ms) => titled(&format!("was frozen for {:.0} s", ms / 1_000.0)),
         Down::Moved => RowText {
             kind: Kind::Note,
-            ..titled("was told to move to another tab")
+            ..titled(MOVING)
         },
     };
     let among_them = leader.filter(|_| ids.len() > 1);
@@ -565,8 +592,9 @@ fn members(before: &Members, after: &Members) -> RowText {
         let ids = Vec::from_iter(all.iter().copied().filter(fits));
         (!ids.is_empty()).then(|| with_verb(&ids, one, many))
     });
-    let mut text = RowText::titled(Kind::Members, sentences.next().unwrap_or_default());
-    sentences.for_each(|sentence| text.say(sentence + "."));
+    let first = sentences.next().unwrap_or_default();
+    let title = sentences.fold(first, |title, next| format!("{title}, and n{}", &next[1..]));
+    let mut text = RowText::titled(Kind::Members, title);
     if before.voters != after.voters {
         let (voters, majority) = (after.voters.len(), after.voters.len() / 2 + 1);
         text.details.push(format!(

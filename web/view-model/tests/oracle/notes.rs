@@ -39,7 +39,7 @@ pub fn is_true_difference(truth: &Truth, difference: Difference, node: u64) -> b
         .filter(|(message, _)| message.to == node);
     check_kinds!("difference": match difference {
         Difference::PreVote => truth.reports(node).any(|node| node.role == Role::PreCandidate),
-        Difference::StepDown => facts.array_windows().any(|[old, new]| {
+        Difference::StepDown | Difference::CheckQuorum => facts.array_windows().any(|[old, new]| {
             (old.node.role, new.node.role) == (Role::Leader, Role::Follower) && (old.node.term, old.turn.epoch) == (new.node.term, new.turn.epoch)
         }),
         Difference::Lease => arrived.any(|(message, at)| {

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use model::State;
+use model::recording::point::Ending;
 use tabraft::wire::Role;
+use view_model::replay::failover::Failover;
 use view_model::results::row::{Cause, Down, Effect, Election, Row};
 use view_model::results::words::RowText;
 use view_model::results::{Input, ROWS_MAX, Results};
@@ -160,7 +162,14 @@ impl Check<'_> {
                     && (majority_of(leader, at_ms.next_down()) != Some(false) || matches!(row.cause, Cause::Paused { .. }))
                     && (majority_of(leader, at_ms) != Some(true) || truth.facts.keys().any(has_later_term))
             },
-            Effect::NoMajority => any_majority(at_ms) != Some(true),
+            Effect::NoMajority =>
+                any_majority(at_ms) != Some(true) && (any_majority(at_ms.next_down()) != Some(false) || matches!(row.cause, Cause::Paused { .. })),
+            &Effect::Ahead { node, term } => truth.reports(node).any(|node| node.term == term),
+            &Effect::Deposed { leader, by } => {
+                let (then, now) = (self.fact_at(leader, row.at_ms).node, self.fact_at(leader, at_ms).node);
+                let later = self.fact_at(by, row.at_ms).node.term;
+                then.role == Role::Leader && now.role != Role::Leader && then.term < later && later <= now.term
+            },
             Effect::MajorityBack => any_majority(at_ms.next_down()) != Some(true) && any_majority(at_ms) != Some(false),
             Effect::Elected(election) => self.is_true_election(election, at_ms, row),
             &Effect::SteppedDown { node, is_by_itself } => {
@@ -190,13 +199,43 @@ impl Check<'_> {
     /// Checks the winner, the failover time, and that the row's fault has hit the leader before.
     fn is_true_election(&self, election: &Election, at_ms: f64, row: &Row) -> bool {
         let Election { winner, term, .. } = *election;
-        let mut facts = self.truth.facts[&winner].iter();
+        // A single voter can win a term again, if it has crashed before it could store that term.
+        let epoch = self.fact_at(winner, at_ms).turn.epoch;
+        let mut facts = self.truth.facts[&winner]
+            .iter()
+            .filter(|fact| fact.turn.epoch == epoch);
         let Some(won) = facts.find(|fact| (fact.node.role, fact.node.term) == (Role::Leader, term))
         else {
             return false;
         };
+        let has_stepped_down = |id: u64| {
+            self.truth.facts[&id].array_windows().any(|[old, new]| {
+                old.node.role == Role::Leader && (old.node.term + 1..term).contains(&new.node.term)
+            })
+        };
+        let last_term = self
+            .truth
+            .facts
+            .keys()
+            .flat_map(|id| self.truth.reports(*id));
+        let last_term = last_term
+            .filter(|node| node.role == Role::Leader && node.term < term)
+            .map(|node| node.term)
+            .max();
+        if election.deposed.is_some_and(|id| {
+            !has_stepped_down(id) || !self.truth.was(id, Role::Leader, last_term.unwrap_or(0))
+        }) {
+            return false;
+        }
         if row.cause == Cause::Unknown {
             return self.is_near(at_ms, won.at_ms);
+        }
+        if let Some(old) = election
+            .failover
+            .as_ref()
+            .and_then(Failover::transferred_by)
+        {
+            return matches!(row.cause, Cause::Down { leader, how: Down::Ended(Ending::Stopped), .. } if leader == Some(old));
         }
         let has_led = |id: &u64| {
             let then = self.fact_at(*id, row.at_ms.next_down()).node;

@@ -3,6 +3,8 @@
 mod announcer;
 mod row;
 
+use std::time::Duration;
+
 use leptos::ev::PointerEvent;
 use leptos::html;
 use leptos::prelude::*;
@@ -18,6 +20,9 @@ use crate::widgets::time::time_of_day;
 use view_model::results::markdown::markdown;
 use view_model::results::row::{Row, RowId};
 use view_model::results::{self, Input};
+
+/// How long the button says "Copied".
+const COPIED_FOR: Duration = Duration::from_secs(5);
 
 /// What became of the last press of *Copy*.
 #[derive(Clone, PartialEq)]
@@ -83,6 +88,10 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
         let text = markdown(&current.read_untracked(), time_of_day);
         leptos::task::spawn_local(async move {
             let has_worked = copy_text(&text).await;
+            if has_worked {
+                let forget = move || _ = copied.try_update(|it| *it = Copied::No);
+                set_timeout(forget, COPIED_FOR);
+            }
             copied.try_set(if has_worked {
                 Copied::Yes
             } else {

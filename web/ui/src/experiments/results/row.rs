@@ -34,6 +34,13 @@ pub fn ResultRow(
         "installed" => Some(format!("node={}", row.read().installer()?)),
         _ => Some(claims.get()),
     };
+    // The map may show an earlier moment.
+    let is_later = Memo::new(move |_| {
+        player
+            .shown
+            .past_ms()
+            .is_some_and(|ms| ms < row.read().at_ms)
+    });
     let subject = move || {
         let subject = text.read().subject.clone()?;
         Some(view! {
@@ -61,7 +68,10 @@ pub fn ResultRow(
                     <span class="symbol" aria-hidden="true">
                         {move || text.read().kind.symbol()}
                     </span>
-                    <span class="cause">{subject} {move || text.read().title.clone()}</span>
+                    <span class="cause">
+                        {move || is_later.get().then(|| view! { <i class="later">"Later: "</i> })} {subject}
+                        {move || text.read().title.clone()}
+                    </span>
                     {move || text.read().figure.as_ref().map(figure_value)}
                     {move || text.read().brief.clone().map(|brief| view! { <span class="outcome">{brief}</span> })}
                     <Show when=move || is_open.get()>
@@ -126,17 +136,19 @@ fn Details(text: Memo<RowText>) -> impl IntoView {
             .iter()
             .map(|(it, node)| format!("{it:?} {{ node: {node} }}"));
         let claims = Vec::from_iter(claims).join(", ");
-        let sentences = differences.iter().map(|(it, node)| it.sentence(*node));
-        let remarks = Vec::from_iter(sentences).join(" ");
+        let remarks = differences
+            .iter()
+            .map(|(it, node)| view! { <p>{it.sentence(*node)}</p> });
+        let remarks = Vec::from_iter(remarks);
         view! {
             {figure}
             {(!details.is_empty()).then(|| view! { <p>{visible_text::sentence(&details.join(" "))}</p> })}
             {(!remarks.is_empty())
                 .then(|| {
                     view! {
-                        <p data-testid="differences" data-claims=claims>
+                        <div class="differences" data-testid="differences" data-claims=claims>
                             {remarks}
-                        </p>
+                        </div>
                     }
                 })}
         }
