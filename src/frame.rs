@@ -94,7 +94,7 @@ pub enum FrameError {
     Version { found: u8, wanted: u8 },
     #[error("the payload claims {found} bytes; {max} is the most")]
     TooLarge { found: usize, max: usize },
-    #[error("the checksum does not match: the bytes were damaged")]
+    #[error("the checksum does not match")]
     Checksum,
     #[error("the checksum matches but the contents do not decode")]
     Contents,
