@@ -24,7 +24,7 @@ use model::recording::event::EventCode;
 use model::recording::message::{Message, MessageKind};
 use model::recording::point::{Point, What};
 use model::settings::layers::Differences;
-use model::{Role, Status};
+use model::{NodeStatus, Role, Status};
 use view_model::history::EVERY_MS;
 use view_model::history::points::POINTS_WHILE_DYING;
 use view_model::schedule::Due;
@@ -365,7 +365,13 @@ impl Updates {
             self.due.borrow_mut().effort.look(now, &next);
             let busy = self.due.borrow().effort.busy || self.due.borrow().effort.is_measured;
             set_if_changed(live.busy, busy);
+            let hosted = |status: &Status| sorted_ids(status, NodeStatus::is_hosted);
+            let has_other_nodes = hosted(&next) != hosted(&live.status.read_untracked());
             set_if_changed(live.status, next);
+            // A tab can report a node's settings before this one knows that the node runs.
+            if has_other_nodes {
+                self.set_settings();
+            }
             live.update_present();
             if let Some(control) = cluster.kind.control() {
                 set_if_changed(live.starting, control.starting());
