@@ -51,7 +51,7 @@ impl DiagramSwitch {
     }
 
     /// Opens it for an exercise, a saved run, single steps, and a replay.
-    /// Each does so when it begins, so that people can close it again.
+    /// Each does so when it begins, so that people can close it again. A replay that has opened it also closes it.
     pub fn open_when_needed(
         self,
         shown: Shown,
@@ -64,10 +64,19 @@ impl DiagramSwitch {
         }) {
             self.need();
         }
+        let is_only_for_replay = StoredValue::new(false);
         Effect::new(move |before: Option<[bool; 3]>| {
             let [was_run, was_stepped, was_replay] = before.unwrap_or_default();
             let (is_run, is_replay) = (shown.viewing.get(), replay.is_on());
             let is_stepped = virtual_time.with(|moment| moment.is_copy || !moment.step.is_empty());
+            let state = self.state.get_value();
+            if is_replay && !was_replay {
+                is_only_for_replay.set_value(state == State::Closed);
+            }
+            let has_left_replay = was_replay && !is_replay && !is_run && !is_stepped;
+            if has_left_replay && is_only_for_replay.get_value() && state == State::Needed {
+                self.set(State::Closed);
+            }
             if is_run && !was_run || is_stepped && !was_stepped || is_replay && !was_replay {
                 self.need();
             }
