@@ -127,7 +127,7 @@ impl Controls {
                 Help::Resume(id) => control.nodes.resume(id).await.map(|()| ""),
                 // A node may turn out to have lost its disk. The status says which ones run.
                 Help::StartAll => control.nodes.start_all().await.map(|_| ""),
-                Help::Heal => control.links.heal().await.map(|_| "All links work."),
+                Help::Heal => control.links.heal().await.map(|()| ""),
                 Help::ClearLinks => self.configure(Change::clear_links()).await.map(|_| ""),
                 Help::RepairDisks(_) => control.disks.repair_all().await.map(|()| ""),
                 Help::Reload => {

@@ -5,7 +5,6 @@ use leptos::prelude::*;
 use super::Controls;
 use model::ApiError;
 use view_model::map::sides::{links_to_cut_off, links_to_join};
-use view_model::text::node_names::nodes;
 
 /// From this many nodes, dropping one on another cuts both off. Of fewer nodes, cutting two off is the same as cutting off the third.
 pub const GROUPS_FROM: usize = 4;
@@ -20,22 +19,17 @@ pub enum SideChange {
 }
 
 impl Controls {
+    /// Its sentence is empty, because the map and *What happened* show the change.
     pub async fn change_side(self, id: u64, change: SideChange) -> Result<String, ApiError> {
         let members = self.live.members.get_untracked();
-        let (links, done) = match change {
+        let links = match change {
             SideChange::CutOffWith(mut group) => {
                 group.insert(group.partition_point(|other| *other < id), id);
-                (
-                    links_to_cut_off(&group, &members),
-                    format!("Cut off {}.", nodes(&group)),
-                )
+                links_to_cut_off(&group, &members)
             }
-            SideChange::Join(side) => (
-                links_to_join(id, &side, &members),
-                format!("Node {id} is connected to {}.", nodes(&side)),
-            ),
+            SideChange::Join(side) => links_to_join(id, &side, &members),
         };
         self.client.cluster().control()?.links.set(links).await?;
-        Ok(done)
+        Ok(String::new())
     }
 }
