@@ -229,11 +229,11 @@ fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
         WriteOutcome::Discarded(reason) => {
             let reason = match *reason {
                 Discarded::Replaced(copy) => replaced(copy),
-                Discarded::Ignored { index } => format!(
-                    "The nodes ignored entry {index}, because the client had given up on it."
-                ),
+                Discarded::Ignored { index } => {
+                    format!("The nodes ignored entry {index}, because the client had cancelled it.")
+                }
                 Discarded::GivenUp => {
-                    "No leader committed it before the client gave up on it.".to_owned()
+                    "No leader committed it before the client cancelled it.".to_owned()
                 }
             };
             format!("{reason} It will never take effect.")
@@ -244,7 +244,7 @@ fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
             is_overruled,
         }) => {
             let prospect = if *is_overruled {
-                "A newer leader has committed other entries, which will replace it."
+                "A newer leader has committed other entries, which will replace it. A delayed copy of the request could still be committed."
             } else if copies.len() > 1 {
                 // An entry can be in a majority of logs, but only in memory, or without the leader's knowing.
                 "It can still be committed or discarded: a leader must first learn that a majority has it on disk."
@@ -347,7 +347,7 @@ mod tests {
         let discarded = WriteOutcome::Discarded(Discarded::GivenUp);
         let timeout = "No answer in 5 s. The write may still take effect.";
         let never =
-            "No leader committed it before the client gave up on it. It will never take effect.";
+            "No leader committed it before the client cancelled it. It will never take effect.";
         assert_eq!(
             after(Code::Timeout, timeout, &discarded),
             ("was discarded", never.to_owned())

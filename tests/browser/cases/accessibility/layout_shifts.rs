@@ -22,13 +22,13 @@ pub async fn nothing_jumps(case: &Case) -> Result<()> {
         tab.put("first", "1").await?;
         tab.says("keys", "first").await?;
         let watch = "harness.shifts = [];
-            // Nodes move on purpose when a wall comes or goes, and the guide makes room for a failover's result. That excuses the
+            // Nodes move on purpose when a wall comes or goes, and the first result replaces the welcome. That excuses the
             // first shift after it. Shifts can be reported much later, so this notes when it happened.
             let shown = 0;
             let changedAt = [];
             new MutationObserver(() => {
               const before = shown;
-              shown = !!document.querySelector('.wall') + 2 * !!document.querySelector('.last-result');
+              shown = !!document.querySelector('.wall') + 2 * !!document.querySelector('.result-list li');
               if (shown !== before) changedAt.push(performance.now());
             }).observe(document.body, { subtree: true, childList: true });
             const name = ({ node }) => {

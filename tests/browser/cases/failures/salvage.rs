@@ -25,6 +25,7 @@ pub async fn e4_e5_salvaged(case: &Case) -> Result<()> {
     let node = tab.status().await?.leader;
     ensure!(has_numbers(&salvaged, &[node, 2]), "{salvaged}");
     tab.claims("failover", "Succession").await?;
+    tab.press("failover").await?;
     tab.claims("differences", "Salvage").await?;
     for key in ["e4", "e5"] {
         let value = tab.get(key).await?;

@@ -337,7 +337,9 @@ pub async fn rows_stay_under_the_pointer_and_the_focus(case: &Case) -> Result<()
     tab.until_focused("failover-replay").await?;
     tab.press_key(Key::Enter).await?;
     tab.shows_past(true).await?;
+    tab.until("!the('diagram').hidden").await?;
     tab.press_key(Key::Escape).await?;
+    tab.until("the('diagram').hidden").await?;
     tab.until_focused("failover-replay").await
 }
 

@@ -13,7 +13,7 @@ use browser::clock::cluster_ms;
 use client::Cluster;
 use model::settings::activity::{Activity, Kind};
 use model::{Event, Update};
-use view_model::results::row::{Row, SeriesKind};
+use view_model::results::row::{Experiment, Row, SeriesKind};
 use view_model::results::{self, Input};
 
 /// Cheap to copy.
@@ -102,22 +102,36 @@ impl Results {
         if !cluster.page.capabilities.control {
             return;
         }
-        let (changed_ms, activities) = {
+        let (changed_ms, activities, own) = {
             let layers = cluster.page.layers();
-            (layers.changed_ms(), layers.activities().to_vec())
+            (
+                layers.changed_ms(),
+                layers.activities().to_vec(),
+                layers.own(),
+            )
         };
         let running = activities.iter().find_map(|activity| match &activity.kind {
             Kind::Experiment { title, .. } => Some(title.clone()),
             _ => None,
         });
         let ran = std::mem::replace(&mut last.experiment, running.clone());
+        let is_by_visitor = std::mem::replace(&mut last.changed_ms, changed_ms) != changed_ms;
+        let settings = editable(cluster);
+        let experiment = running.or(ran).filter(|_| !is_by_visitor).map(|title| {
+            if *settings == own {
+                Experiment::Restores(title)
+            } else {
+                Experiment::Sets(title)
+            }
+        });
         // A frozen tab hears late of a visitor's change. A simulation has its own clock.
-        let is_dated = std::mem::replace(&mut last.changed_ms, changed_ms) != changed_ms
-            && !cluster.page.capabilities.time;
-        let now_ms = cluster_ms();
+        let (now_ms, is_dated) = (
+            cluster_ms(),
+            is_by_visitor && !cluster.page.capabilities.time,
+        );
         let input = Input::Settings {
-            settings: editable(cluster),
-            experiment: running.or(ran),
+            settings,
+            experiment,
         };
         self.send_at(if is_dated { changed_ms } else { now_ms }, input);
         let series = activities.iter().find_map(series_of);

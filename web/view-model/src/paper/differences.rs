@@ -30,7 +30,7 @@ impl Difference {
                 "Node {node} stepped down by itself. In the Raft paper, it would have stayed until it heard of a later term."
             ),
             Self::CheckQuorum => format!(
-                "Node {node} stepped down by itself, as “Check quorum” asks of a leader without a majority. The Raft paper has no such rule."
+                "Node {node} stepped down by itself. The setting “Check quorum” requires that of a leader without a majority, but the Raft paper doesn't."
             ),
             Self::Lease => format!(
                 "Node {node} had a leader, so it ignored a request for a vote or pre-vote. Section 6 of the paper adds this rule to figure 2."

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use tabraft::node::facts::CampaignCause;
 use tabraft::node::{Reason, Refused};
 
 use super::Results;
@@ -55,6 +56,14 @@ impl Results {
             .and_then(|failover| self.row_of_loss(failover, history))
             .filter(|row| self.rows[*row].election().is_none())
             .unwrap_or_else(|| self.add(won_ms, Cause::Unknown, reports));
+        if let Some(CampaignCause::Succession(old)) =
+            failover.as_ref().and_then(Failover::campaign_cause)
+            && let Some(crash) = self
+                .row_of_end(old, won_ms, history)
+                .filter(|crash| *crash != row)
+        {
+            self.add_effect(crash, won_ms, Effect::StartedFailover { winner });
+        }
         let old = failover.as_ref().and_then(Failover::transferred_by);
         let old = old.and_then(|old| history.at(won_ms)?.node(old));
         let election = Election {

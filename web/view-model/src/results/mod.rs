@@ -20,7 +20,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use self::reported::{Report, Series};
-use self::row::{Cause, Effect, Row, RowId, SeriesKind};
+use self::row::{Cause, Effect, Experiment, Row, RowId, SeriesKind};
 use crate::history::History;
 use crate::write_result::UnansweredWrite;
 use model::recording::event::Occurrence;
@@ -46,8 +46,7 @@ pub enum Input {
     /// These settings are now in force, apart from a measurement's.
     Settings {
         settings: Arc<Settings>,
-        /// The title of the guided experiment that has begun, runs or has just ended.
-        experiment: Option<String>,
+        experiment: Option<Experiment>,
     },
     /// The series of faults that runs now, in any tab.
     Series(Option<SeriesKind>),

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::row::{Cause, Down, Effect, Members, SeriesKind};
+use super::row::{Cause, Down, Effect, Experiment, Members, SeriesKind};
 use super::words::changed_settings;
 use super::{LATE_INPUT_MS, REPORTS_MAX, Results, SERIES_MAX};
 use crate::history::History;
@@ -103,11 +103,15 @@ impl Results {
         &mut self,
         at_ms: f64,
         after: Arc<Settings>,
-        experiment: Option<String>,
+        experiment: Option<Experiment>,
     ) {
-        if let Some(before) = self.settings.replace(after.clone())
-            && before != after
+        let before = self.settings.replace(after.clone());
+        if matches!(experiment, Some(Experiment::Restores(_)))
+            && self.forget_idle_experiment(&after)
         {
+            return;
+        }
+        if let Some(before) = before.filter(|before| *before != after) {
             let cause = Cause::Settings {
                 before,
                 after,
@@ -115,6 +119,18 @@ impl Results {
             };
             self.report(Report::cause(at_ms, cause));
         }
+    }
+
+    /// Removes the last change of settings if it was an experiment's, is now undone, and nothing has happened since.
+    fn forget_idle_experiment(&mut self, now: &Arc<Settings>) -> bool {
+        let is_idle = |report: &mut Report| {
+            let is_undone = matches!(&report.what, Reported::Cause(Cause::Settings { before, experiment: Some(Experiment::Sets(_)), .. }) if before == now);
+            is_undone && self.rows.iter().all(|row| row.at_ms <= report.at_ms)
+        };
+        let forgotten = self.reports.pop_back_if(is_idle);
+        forgotten
+            .inspect(|report| self.changed_ms = self.changed_ms.min(report.at_ms))
+            .is_some()
     }
 
     /// The settings in force at a moment.

@@ -98,8 +98,7 @@ pub enum Cause {
     Settings {
         before: Arc<Settings>,
         after: Arc<Settings>,
-        /// The title of the guided experiment during which they changed.
-        experiment: Option<String>,
+        experiment: Option<Experiment>,
     },
     Series(SeriesKind),
     Write(UnansweredWrite),
@@ -123,6 +122,15 @@ pub enum Down {
     Frozen(f64),
     /// It has stopped answering, and nothing else is known. So it is with etcd.
     Silent,
+}
+
+/// The guided experiment with which settings have changed, by its title.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Experiment {
+    /// It has set conditions of its own.
+    Sets(String),
+    /// It has brought the visitor's own settings back.
+    Restores(String),
 }
 
 /// Many faults that get one row together.
@@ -156,6 +164,10 @@ pub enum Effect {
     /// Because of the repair, a running node reached a majority again.
     MajorityBack,
     Elected(Election),
+    /// This crash has started an instant failover, whose time is in the row of the earlier fault that began the downtime.
+    StartedFailover {
+        winner: u64,
+    },
     SteppedDown {
         node: u64,
         /// Whether it left its role without having heard of a later term.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tabraft::node::facts::CampaignCause;
 
 use super::markdown::markdown;
-use super::row::SeriesKind;
+use super::row::{Experiment, SeriesKind};
 use super::words::RowText;
 use super::{Input, REPORTS_MAX, ROWS_MAX, Results};
 use crate::replay::tests::Script;
@@ -172,7 +172,7 @@ fn a_leader_that_steps_down_stays_in_the_row_of_its_own_fault() {
     );
     assert!(
         tab.open(0)
-            .contains("Node 1 stepped down by itself, as “Check quorum”")
+            .contains("Node 1 stepped down by itself. The setting “Check quorum”")
     );
     assert!(!tab.open(3).contains("stepped down"));
 }
@@ -243,6 +243,22 @@ fn a_node_that_returns_with_a_later_term_deposes_the_leader() {
         [
             "Node 3 was reconnected. Node 3 came back with a later term, so node 1, the leader, stepped down.",
             "Node 2 won term 8. Node 1 had stepped down, because it heard of a later term that nobody won.",
+        ]
+    );
+}
+
+#[test]
+fn the_crash_of_a_leader_that_is_cut_off_starts_the_failover() {
+    let mut tab = Tab::new();
+    tab.cut(&[(1, 2), (1, 3)]);
+    tab.script.now_ms += 300.0;
+    tab.end(1, Ending::Crashed);
+    tab.elect(3, 39.0, CampaignCause::Succession(1));
+    assert_eq!(
+        tab.rows(),
+        [
+            "Node 1, the leader, was cut off. 0.34 s until node 2 took over. Node 2 took over by instant failover.",
+            "Node 1, the leader, crashed. That started an instant failover, which node 2 won.",
         ]
     );
 }
@@ -390,6 +406,32 @@ fn a_preset_is_one_row() {
         "{rows:?}"
     );
     assert!(tab.open(0).contains("“Instant failover” was switched off."));
+}
+
+#[test]
+fn an_experiments_settings_are_listed_only_if_something_has_happened_under_them() {
+    let mut tab = Tab::new();
+    let own = Arc::new(tab.settings.clone());
+    let temporary = Arc::new(own.changed(&Change::of(&[("succession", "off")])).unwrap());
+    for (crashes, count) in [(false, 0), (true, 3)] {
+        tab.send(Input::Settings {
+            settings: temporary.clone(),
+            experiment: Some(Experiment::Sets("A crash".to_owned())),
+        });
+        if crashes {
+            tab.end(3, Ending::Crashed);
+        }
+        tab.update();
+        tab.send(Input::Settings {
+            settings: own.clone(),
+            experiment: Some(Experiment::Restores("A crash".to_owned())),
+        });
+        assert_eq!(tab.rows().len(), count);
+    }
+    assert_eq!(
+        tab.rows()[2],
+        "“Instant failover” was switched on. “A crash” restored your own settings."
+    );
 }
 
 #[test]

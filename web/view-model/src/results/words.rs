@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use tabraft::node::facts::{CampaignCause, Recovery};
 
-use super::row::{Cause, Down, Effect, Election, Members, Row, SeriesKind};
+use super::row::{Cause, Down, Effect, Election, Experiment, Members, Row, SeriesKind};
 use crate::paper::differences::Difference;
 use crate::replay::failover::Failover;
 use crate::settings::{self, Unit, form, labels};
@@ -231,11 +231,14 @@ impl RowText {
                 before,
                 after,
                 experiment,
-            } => settings_change(before, after).saying(
-                experiment
-                    .as_ref()
-                    .map(|title| format!("That was part of “{title}”.")),
-            ),
+            } => settings_change(before, after).saying(experiment.as_ref().map(|experiment| {
+                match experiment {
+                    Experiment::Sets(title) => format!("That was part of “{title}”."),
+                    Experiment::Restores(title) => {
+                        format!("“{title}” restored your own settings.")
+                    }
+                }
+            })),
             Cause::Series(kind) => series(*kind, row),
             Cause::Write(write) => {
                 let words = write.row();
@@ -280,6 +283,10 @@ impl RowText {
                 "Node {} came back with a later term, so node {}, the leader, stepped down.",
                 name(by),
                 name(leader)
+            )),
+            &Effect::StartedFailover { winner } => self.say(format!(
+                "That started an instant failover, which node {} won.",
+                name(winner)
             )),
             Effect::MajorityBack => self.say("That brought a majority back.".to_owned()),
             &Effect::SteppedDown { node, .. } if self.title.is_empty() => {
@@ -375,8 +382,13 @@ impl RowText {
             _ => failover.outcome(),
         };
         let took_over = format!("Node {winner} {outcome}");
-        self.figure = failover.shown_time().map(|value| Figure {
-            value,
+        self.figure = failover.shown_time().map(|time| Figure {
+            // Beside a follower's fault, a bare time would read as the length of that fault.
+            value: if failover.lacked_majority() {
+                format!("{time} downtime")
+            } else {
+                time
+            },
             caption: format!("until node {winner} {outcome}"),
             tone: Tone::Neutral,
         });
@@ -394,7 +406,7 @@ impl RowText {
             Some(CampaignCause::Succession(_)) => (
                 format!("{took_over} by instant failover."),
                 format!(
-                    "Instant failover told node {winner} at once, and it won term {term}. Ordinary servers wait for a timeout."
+                    "Node {winner} was told at once that the leader was gone (instant failover), and won term {term}. Ordinary servers wait for a timeout."
                 ),
             ),
             Some(CampaignCause::Host) => (
@@ -483,7 +495,7 @@ fn early_timeout(failover: &Failover, settings: &Settings) -> Option<String> {
     });
     is_early.then(|| {
         format!(
-            "That is less than the election timeout of {} ms, because the timer started at the last heartbeat{idle}.",
+            "The failover was shorter than the election timeout of {} ms, because the timer started at the last heartbeat{idle}.",
             grouped(timeout_ms)
         )
     })
@@ -540,6 +552,10 @@ fn restart(node: u64, recovery: Option<&Recovery>) -> RowText {
                 "Its snapshot at index {} was damaged, so it loaded the older one at index {snapshot} and {entries}.",
                 grouped(damaged)
             )
+        }
+        // Every node begins with an empty snapshot, which nobody has taken.
+        None if recovery.snapshot <= 1 => {
+            format!("It read its log from its disk, up to entry {}.", grouped(recovery.last_index))
         }
         None => format!("It loaded its snapshot at index {snapshot}, and {entries}."),
     });

@@ -184,6 +184,8 @@ impl Check<'_> {
                 is_caused && old == new.turn.epoch && new.node.role != Role::Leader
                     && before.is_some_and(|before| before.role == Role::Leader && (before.term == new.node.term) == is_by_itself)
             },
+            &Effect::StartedFailover { winner } =>
+                matches!(row.cause, Cause::Down { .. }) && truth.successions.contains(&(winner, self.fact_at(winner, at_ms).node.term)),
             &Effect::StillLeads { node, term } => truth.was(node, Role::Leader, term),
             &Effect::Behind { commit, .. } => truth.facts.keys().any(|id| truth.reports(*id).any(|node| node.commit >= commit)),
             &Effect::CaughtUp { node, commit } => {

@@ -15,7 +15,7 @@ use crate::experiments::measure::Measuring;
 use crate::panels::copy_link::copy_text;
 use crate::state::results::Results;
 use crate::state::shown::player::Player;
-use crate::widgets::focus::focus_first;
+use crate::widgets::focus::{bring_into_view, focus_first};
 use crate::widgets::time::time_of_day;
 use view_model::results::markdown::markdown;
 use view_model::results::row::{Row, RowId};
@@ -73,6 +73,16 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
         copied.set(Copied::No);
         newest.get()
     });
+    let choose = move |id| {
+        chosen.set(Some(id));
+        // The last row would open below the list's edge.
+        request_animation_frame(move || {
+            let list = list.try_get_untracked().flatten();
+            if let Some(row) = list.and_then(|list| list.query_selector(".open").ok()?) {
+                bring_into_view(&row);
+            }
+        });
+    };
     // A test id must be unique, so only the newest row of each kind has it.
     let newest_with = move |has: fn(&Row) -> bool| {
         Memo::new(move |_| rows.read().iter().rfind(|row| has(row)).map(|row| row.id))
@@ -184,7 +194,7 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
                         })
                         is_open=Memo::new(move |_| open.get() == Some(id))
                         hook=Signal::derive(move || hook(id))
-                        choose=move || chosen.set(Some(id))
+                        choose=move || choose(id)
                         on_action=release
                         player
                         measuring
