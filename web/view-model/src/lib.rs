@@ -27,6 +27,7 @@ pub mod navigation;
 pub mod node_view;
 pub mod nodes;
 pub mod paper;
+pub mod partition;
 pub mod prediction;
 pub mod replay;
 pub mod reset;

@@ -1,30 +1,10 @@
 //! The sides of a partition: which node is on which side, and what each side can do.
 
 use super::ways::Ways;
+#[cfg(test)]
+use crate::partition::sides;
 
 use model::{FaultyLink, LinkFault, State, Status};
-
-/// The groups of nodes between which no message can travel, not even through other nodes. Without a
-/// partition, there is one.
-pub fn sides(ids: &[u64], faults: &[FaultyLink]) -> Vec<Vec<u64>> {
-    let is_cut = |pair| {
-        let Ways { there, back } = Ways::new(pair, faults);
-        there.is_cut() && back.is_cut()
-    };
-    let (mut sides, mut left) = (Vec::new(), ids.to_vec());
-    while !left.is_empty() {
-        let mut side = vec![left.remove(0)];
-        while let Some(next) = left
-            .iter()
-            .position(|to| side.iter().any(|from| !is_cut((*from, *to))))
-        {
-            side.push(left.remove(next));
-        }
-        side.sort_unstable();
-        sides.push(side);
-    }
-    sides
-}
 
 /// Moves the side of a node to this place from the left, or to the last one.
 pub fn move_side(sides: &mut Vec<Vec<u64>>, id: u64, place: usize) {

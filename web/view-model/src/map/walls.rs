@@ -22,7 +22,7 @@ pub fn reach(ring: &Ring, from: u64, to: u64) -> f64 {
     parts.filter(|part| *part >= 0.0).fold(1.0, f64::min)
 }
 
-/// The map for the [sides](super::sides::sides) of a network.
+/// The map for the [sides](crate::partition::sides) of a network.
 pub fn layout(sides: &[Vec<u64>], size: (f64, f64), cards: &[Card]) -> Ring {
     if sides.len() < 2 {
         return Ring::with_cards(&sides.concat(), size, cards);

@@ -2,7 +2,7 @@
 
 use super::{Claim, Loss, Scene};
 use crate::history::History;
-use crate::map::sides::sides;
+use crate::partition::sides;
 use crate::summary::Faults;
 use crate::summary::facts::Facts;
 use model::Role;

@@ -1,6 +1,6 @@
 //! Describes a change of the faulty links as a visitor would: a node was cut off, the network was split, or a link was healed.
 
-use crate::map::sides::sides;
+use crate::partition::sides;
 use crate::text::node_names::{name, nodes, subject};
 use model::{FaultyLink, LinkFault, Status};
 

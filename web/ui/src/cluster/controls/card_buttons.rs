@@ -8,10 +8,10 @@ use crate::widgets::action::ActionStatus;
 use model::State;
 use model::label;
 use model::settings::Hosting;
-use view_model::map::sides::sides;
 use view_model::navigation::control::Control;
 use view_model::nodes::look::is_deposed;
 use view_model::nodes::verb::Verb;
+use view_model::partition::sides;
 
 #[derive(Clone, Copy, PartialEq)]
 enum Button {

@@ -55,10 +55,11 @@ use crate::widgets::styled::Styled;
 use crate::widgets::visibility::in_sight;
 use view_model::map::client::CENTRED_FROM;
 use view_model::map::frames::frames;
-use view_model::map::sides::{move_side, sides};
+use view_model::map::sides::move_side;
 use view_model::map::walls::layout;
 use view_model::map::whereabouts::own_tab;
 use view_model::map::{card, puzzle, row};
+use view_model::partition::sides;
 
 #[component]
 pub fn Map(

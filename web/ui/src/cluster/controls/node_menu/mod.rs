@@ -32,7 +32,6 @@ use crate::widgets::input::on_escape;
 use model::NodeStatus;
 use model::protocol::simulated::ToSimulation;
 use model::worker::inside::DiskPage;
-use view_model::map::sides::sides;
 use view_model::navigation::control::Control;
 use view_model::navigation::open::Menu;
 use view_model::nodes::menu::submenu::Submenu;
@@ -40,6 +39,7 @@ use view_model::nodes::menu::{Action, Group, LessonLink, MenuFacts, role_and_ter
 use view_model::nodes::verb::Verb;
 use view_model::nodes::warning::{snapshot_warning, warning};
 use view_model::paper::figure2;
+use view_model::partition::sides;
 
 /// The id of the main list's element.
 const MAIN_LIST: &str = "main-list";
