@@ -15,6 +15,8 @@ use storage::disk;
 
 /// How long a read may take, with the wait for earlier ones, in milliseconds.
 const READ_TIMEOUT_MS: u32 = 30_000;
+/// How long to wait for a status that shows a new fault. A failing write can use the fault up before any status has it.
+const STATUS_TIMEOUT_MS: u32 = 1_000;
 
 #[derive(Clone, Copy)]
 pub struct Disks {
@@ -102,6 +104,15 @@ impl Disks {
             .command(id, NodeCommand::Disk(fault), CALL_TIMEOUT_MS)
             .await?;
         self.peers.report(id, Occurrence::Disk(fault));
+        // The node's status travels on another channel than its answer, and the caller's next call may depend on it.
+        let is_known = || {
+            let node = self.peers.state().node(id);
+            !node.is_hosted() || node.disk_fault.kind() == fault.kind()
+        };
+        if !self.peers.page.capabilities.time {
+            let updates = &self.peers.page.updates;
+            updates.wait_until(STATUS_TIMEOUT_MS, is_known).await;
+        }
         Ok(())
     }
 
