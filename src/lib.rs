@@ -76,6 +76,8 @@ pub mod kv;
 pub mod node;
 pub mod planted;
 pub mod sim;
+#[doc(hidden)]
+pub mod text;
 pub mod wal;
 pub mod wire;
 mod words;

@@ -3,6 +3,8 @@
 use std::fmt::Arguments;
 use std::io::{ErrorKind, Write};
 
+use tabraft::text::shortened;
+
 /// Like `println!`. A reader that has seen enough, such as `head`, ends the program quietly.
 macro_rules! say {
     ($($text:tt)*) => {
@@ -36,14 +38,6 @@ pub fn printable(text: &str) -> String {
         .chars()
         .map(escaped)
         .collect()
-}
-
-/// The text with at most so many characters, and a sign if there were more.
-pub fn shortened(text: &str, most: usize) -> String {
-    match text.char_indices().nth(most) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    }
 }
 
 /// What Windows says for some pipes whose reader has ended.

@@ -7,8 +7,9 @@ use serde_json::Value;
 use serde_json::value::RawValue;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
-use super::fields::{Fields, is_index, number_of, shortened, term_of};
+use super::fields::{Fields, is_index, number_of, term_of};
 use crate::check::trace::log::{Entry, NO_COMMAND};
+use crate::text::shortened;
 
 /// The longest part of a command to keep, in characters, and how many commands.
 const SHOWN_MAX: usize = 80;

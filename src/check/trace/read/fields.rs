@@ -142,11 +142,3 @@ pub fn term_of(value: &RawValue) -> Option<u64> {
 pub fn is_index(name: &str) -> bool {
     name.contains("index") || name.contains("idx")
 }
-
-/// The text with at most so many characters, and a sign if there were more.
-pub fn shortened(text: &str, most: usize) -> String {
-    match text.char_indices().nth(most) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    }
-}

@@ -7,9 +7,10 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::clock::time_ms;
 use super::entries::{Entries, List};
-use super::fields::{Fields, is_index, number_of, shortened, term_of, text_of};
+use super::fields::{Fields, is_index, number_of, term_of, text_of};
 use crate::check::trace::Place;
 use crate::check::trace::node::{Fate, Message, Role, Vote};
+use crate::text::shortened;
 
 /// How deep the objects may be nested that loggers put around what a program writes.
 pub const DEPTH_MAX: usize = 4;

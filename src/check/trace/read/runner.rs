@@ -1,8 +1,8 @@
 //! Reads what a test runner prints: where tests begin and end, and why they fail.
 
-use super::fields::shortened;
 use super::report::WORDS_MAX;
 use crate::check::trace::Place;
+use crate::text::shortened;
 
 /// How many lines about failures are kept, and how many beginnings and ends.
 const FAILURES_MAX: usize = 4;

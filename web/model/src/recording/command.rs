@@ -3,6 +3,7 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
+use tabraft::text::shortened;
 
 /// The most characters of a key or a value in a cell of the logs or on a card.
 pub const BRIEF_MAX: usize = 24;
@@ -17,14 +18,6 @@ pub fn key_end(key: &str, letters: usize) -> String {
     match key.char_indices().nth_back(letters) {
         Some((at, dropped)) => format!("…{}", &key[at + dropped.len_utf8()..]),
         None => key.to_owned(),
-    }
-}
-
-/// At most `max` characters, and an ellipsis if there are more.
-pub fn shortened(text: &str, max: usize) -> String {
-    match text.char_indices().nth(max) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
     }
 }
 

@@ -406,12 +406,8 @@ impl Settings {
             "crashed" => self.simulation.crashed = node_ids(value)?,
             "paused" => self.simulation.paused = node_ids(value)?,
             "cut" => self.simulation.cut = directions(value)?,
-            "question" => {
-                self.question = crate::recording::command::shortened(value.trim(), QUESTION_MAX)
-            }
-            "answer" => {
-                self.answer = crate::recording::command::shortened(value.trim(), QUESTION_MAX)
-            }
+            "question" => self.question = tabraft::text::shortened(value.trim(), QUESTION_MAX),
+            "answer" => self.answer = tabraft::text::shortened(value.trim(), QUESTION_MAX),
             "endpoints" => self.endpoints = endpoints(value)?,
             "host" => self.host = hosting(value)?,
             // A dot at the end belongs to the sentence around the link, not to the name.

@@ -3,9 +3,9 @@
 use bytes::Bytes;
 use tabraft::check::edn::Recorded;
 use tabraft::check::linear::{Call, Operation, Return};
+use tabraft::text::shortened;
 
 use super::found_by;
-use crate::output::shortened;
 
 /// The longest part of a key, a value or a name to show, in characters.
 const SHOWN_MAX: usize = 40;

@@ -24,7 +24,7 @@ use self::words::{Visible, describe};
 use super::board::Board;
 use super::stage::Stage;
 use model::lessons::puzzle::{GameView, Move, Position, parse};
-use model::recording::command::shortened;
+use tabraft::text::shortened;
 
 impl Board for Stage {
     fn world(&mut self) -> &mut World {

@@ -6,8 +6,8 @@ use tabraft::wire::{Answer, Read};
 use super::player::Player;
 use crate::board::nodes;
 use model::lessons::story::scene::Choice;
-use model::recording::command::shortened;
 use model::word;
+use tabraft::text::shortened;
 
 const TRIED_MAX: usize = 40;
 

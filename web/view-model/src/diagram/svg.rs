@@ -607,10 +607,7 @@ impl<'a> Painter<'a> {
             }
             What::Note(_) | What::Links(_) if point.node == CLIENT => {
                 let text = words::sentence(point);
-                label = Some((
-                    1,
-                    model::recording::command::shortened(text.trim_end_matches('.'), 28),
-                ));
+                label = Some((1, tabraft::text::shortened(text.trim_end_matches('.'), 28)));
                 (
                     format!(
                         "<path class=\"note\" d=\"M{x:.1} 0V{:.0}\"/>",

@@ -2,8 +2,8 @@
 
 use crate::text::invisible;
 use model::recording::command::key_end;
-use model::recording::command::shortened;
 use model::recording::preview::Preview;
+use tabraft::text::shortened;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Strip {

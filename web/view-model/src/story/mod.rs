@@ -9,7 +9,7 @@ use crate::map::card::Card;
 use crate::map::ring::{Area, Link, Point, Ring};
 use model::lessons::story::scene::{Fate, Frame, MessageView};
 use model::lessons::story::{Story, StoryLink};
-use model::recording::command::shortened;
+use tabraft::text::shortened;
 
 const WIDE: (f64, f64) = (1000.0, 480.0);
 const NARROW: (f64, f64) = (390.0, 430.0);

@@ -6,9 +6,9 @@ use crate::nodes::look::failure;
 use crate::text::node_names::{are, name, nodes, with_verb};
 use model::archive::{ARCHIVE, ArchiveState};
 use model::label;
-use model::recording::command::shortened;
 use model::settings::SlowLinks;
 use model::{ApiError, Code, DiskFaultKind};
+use tabraft::text::shortened;
 
 /// Maximum length of a node's problem in the status line, in characters. The node's menu shows all of it.
 const PROBLEM_SHOWN: usize = 200;

@@ -1,11 +1,12 @@
 //! Reads logs as people type or paste them: `112-11`, a line for each node such as `S1: [1, 1, 2]`, or a table.
 //! Each word becomes a name, an index or a term, or the text is refused. Raft's rules are not checked here.
 
+use tabraft::text::shortened;
+
 use super::header::take_header;
 use super::line::{Line, NODE_WORDS, ROLE_WORDS, has_word, numbered};
 use super::split::{self, is_blank, number, unwrapped};
 use crate::api::status::NODES_MAX;
-use crate::recording::command::shortened;
 
 const TEXT_MAX: usize = 4_000;
 const ENTRIES_MAX: usize = 40;

@@ -12,8 +12,8 @@ use crate::state::live::Client;
 use crate::state::shown::Shown;
 use model::experiments::ledger::Ledger;
 use model::recording::command::key_end;
-use model::recording::command::shortened;
 use model::{ApiError, Code, Written};
+use tabraft::text::shortened;
 use view_model::text::bidi::isolated;
 use view_model::text::invisible::plain;
 

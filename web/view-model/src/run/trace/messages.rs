@@ -3,10 +3,10 @@
 use tabraft::check::trace::{Call, CallKind, Fate, Told};
 
 use super::Reader;
-use model::recording::command::shortened;
 use model::recording::message::{Message, MessageKind, entries_label};
 use model::recording::point::{Point, What};
 use model::recording::turn::Stamp;
+use tabraft::text::shortened;
 
 /// The longest name of a message to show, in characters.
 const KIND_MAX: usize = 18;
