@@ -252,15 +252,6 @@ impl Group {
     }
 }
 
-/// Names the receiver in the messages of an envelope that was sent to several.
-pub fn address(envelope: &mut Envelope, node: NodeId) {
-    if let Body::Raft(messages) = &mut envelope.body {
-        for message in messages.iter_mut().filter(|it| it.to == 0) {
-            message.to = node;
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use tabraft::wire::{Address, Entries, RaftKind};

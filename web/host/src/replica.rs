@@ -6,7 +6,6 @@ use std::rc::{Rc, Weak};
 use futures_channel::oneshot;
 use futures_util::future::select_all;
 use gloo_timers::callback::Timeout;
-use tabraft::frame::FrameError;
 use tabraft::node::ticker::Ticker;
 use tabraft::node::{Event, Input, Node, Output};
 use tabraft::wal::WriteBatch;
@@ -17,11 +16,10 @@ use wasm_bindgen_futures::spawn_local;
 use super::archive::Archive;
 use super::failure::no_channel;
 use super::inbox::Inbox;
-use super::links;
 use super::net::Net;
 use super::publisher::{Audience, Publisher};
 use super::to_page::send;
-use browser::channel::{bytes_of, length_of};
+use browser::channel::bytes_of;
 use browser::clock;
 use browser::lock::Held;
 use browser::next_turn;
@@ -33,7 +31,7 @@ use model::recording::point::{Ending, What};
 use model::recording::telemetry::Telemetry;
 use model::recording::turn::{Cause, Turn};
 use model::settings::change::Live;
-use model::worker::host::backlog::Backlog;
+use model::worker::host::backlog::{Backlog, PAUSED_MAX, Pending};
 use model::worker::host::recorder::{Recorder, is_for};
 use model::worker::host::snapshot_interval::stretched;
 use model::worker::inside::{DiskPage, RecordRow};
@@ -185,15 +183,7 @@ impl Replica {
     }
 
     fn on_message(&self, message: &JsValue) {
-        let (input, sent) = match bytes_of(message).map(|bytes| Turn::decode_with(&bytes)) {
-            Some(Ok((mut envelope, sent))) => {
-                links::address(&mut envelope, self.0.node.borrow().id());
-                (Input::Receive(envelope), sent)
-            }
-            Some(Err(error)) => (Input::Garbage(error), None),
-            None => (Input::Garbage(FrameError::Magic), None),
-        };
-        self.input_of(input, sent, length_of(message));
+        self.submit(Pending::Message(bytes_of(message).unwrap_or_default()));
     }
 
     /// Whether the node is still running.
@@ -202,19 +192,19 @@ impl Replica {
     }
 
     pub(super) fn input(&self, input: Input) {
-        self.input_of(input, None, 0);
+        self.submit(input.into());
     }
 
-    /// Handles an input that arrived in a message of this size. `sent` is the sender's turn.
-    fn input_of(&self, input: Input, sent: Option<Turn>, bytes: usize) {
+    fn submit(&self, pending: Pending) {
         if !self.lives() {
             return;
         }
         if let Some(backlog) = &mut *self.0.backlog.borrow_mut() {
-            return backlog.keep(input, sent, bytes);
+            return backlog.push(pending);
         }
         if self.wake() {
-            self.step_on_time(input, sent);
+            let (input, cause) = pending.decode(self.0.node.borrow().id());
+            self.step_on_time(input, cause.map(|cause| cause.turn));
         }
     }
 
@@ -253,7 +243,7 @@ impl Replica {
 
     pub(super) fn pause(&self) {
         if self.0.backlog.borrow().is_none() {
-            self.0.backlog.replace(Some(Backlog::default()));
+            self.0.backlog.replace(Some(Backlog::new(PAUSED_MAX)));
             self.act();
             self.tell(Occurrence::Paused);
         }
@@ -262,15 +252,15 @@ impl Replica {
 
     pub(super) fn resume(&self) {
         let backlog = self.0.backlog.borrow_mut().take();
-        if let Some(backlog) = backlog {
+        if let Some(mut backlog) = backlog {
             self.0
                 .recorder
                 .borrow_mut()
                 .begin_turn(clock::unix_ms(), None);
             self.tell(Occurrence::Resumed);
             self.wake_from_pause();
-            for (input, sent) in backlog.inputs {
-                self.input_of(input, sent, 0);
+            for pending in backlog.take() {
+                self.submit(pending);
             }
         }
         self.publish_now();

@@ -8,7 +8,7 @@
 //! - [`cluster`]: which nodes run, and the state machines for membership and automatic restarts
 //! - [`settings`]: URL parameters, the settings that can change, and the activities that change them for a while
 //! - [`protocol`]: the channels, locks and messages of tabs and workers
-//! - [`worker`]: what a worker keeps beside its node
+//! - [`worker`]: the decisions of a node's worker, and what it reports
 //! - [`outcome`]: finds out what became of a write that got no answer
 //! - [`archive`]: keeps the committed log outside the nodes, and makes new nodes from it
 //! - [`recording`]: what the nodes report about the past

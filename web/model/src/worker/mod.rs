@@ -1,6 +1,6 @@
-//! What a node's worker keeps and works out besides the node itself.
+//! The logic of a node's worker.
 //!
-//! - [`host`]: its queues, and the recorder of its messages
+//! - [`host`]: its decisions, as a state machine
 //! - [`report`]: a node's report in the words of the console API
 //! - [`inside`]: what a node has in memory and on disk
 //! - [`entry`]: an entry of its log in words; [`steps`]: when the entry went through each step of a write; [`effect`]: whether

@@ -36,6 +36,11 @@ impl Budget {
         self.messages = self.messages.saturating_sub(1);
         self.bytes = self.bytes.saturating_sub(bytes);
     }
+
+    /// Returns the room that all messages took.
+    pub fn clear(&mut self) {
+        *self = Self::new(self.messages_max);
+    }
 }
 
 #[cfg(test)]

@@ -1,0 +1,110 @@
+//! Ends a node: by a shutdown, which finishes the current disk write first, or by a failure, which doesn't.
+
+use tabraft::node::Input;
+
+use super::{Action, Host, Phase, Shutdown};
+use crate::protocol::messages::{CommandResult, FromWorker};
+use crate::worker::inside::RecordRow;
+use crate::{ApiError, Code};
+
+/// How long a leader tries to hand over leadership: in ticks, and at most in milliseconds, because the page that shuts it
+/// down waits only five seconds.
+const HANDOVER_TICKS: u32 = 40;
+const HANDOVER_MS_MAX: u32 = 3_000;
+
+impl Host {
+    /// The page asks for a shutdown. If it asks again, the later call gets the reply.
+    ///
+    /// A leader hands over leadership first, except with the paper's rules. A paused node doesn't, and never handles its
+    /// backlog: any message may be lost.
+    pub(super) fn shut_down(&mut self, call: u64) {
+        let hands_over = !self.is_paused
+            && self.node.is_leader()
+            && !self.node.rules().is_paper
+            && self.node.membership().voters.len() > 1;
+        match self.phase {
+            Phase::Running if hands_over => {
+                self.phase = Phase::HandingOver { call };
+                let after_ms = (HANDOVER_TICKS * self.tick_ms).min(HANDOVER_MS_MAX);
+                self.act(Action::SetHandoverTimer { after_ms });
+                self.submit(Input::TransferLeader(None));
+            }
+            Phase::HandingOver { .. } => self.phase = Phase::HandingOver { call },
+            _ => self.phase = Phase::FinishingWrite(Shutdown::Requested { call }),
+        }
+    }
+
+    pub(super) fn end_handover(&mut self) {
+        if let Phase::HandingOver { call } = self.phase {
+            self.phase = Phase::FinishingWrite(Shutdown::Requested { call });
+        }
+    }
+
+    pub(super) fn on_removed(&mut self, index: u64) {
+        if matches!(self.phase, Phase::Running | Phase::HandingOver { .. }) {
+            self.phase = Phase::FinishingWrite(Shutdown::Removed { index });
+        }
+    }
+
+    /// Goes on to the next phase if the last event has brought what the shutdown waits for.
+    ///
+    /// It isn't enough that a leader has stepped down, because its successor may need its vote. And while a write hangs, the
+    /// node keeps running and reporting, so that tabs can tell a hanging disk from a frozen tab.
+    pub(super) fn continue_shutdown(&mut self) {
+        if ![0, self.node.id()].contains(&self.node.leader()) {
+            self.end_handover();
+        }
+        if let Phase::FinishingWrite(reason) = self.phase
+            && self.writing.is_none()
+        {
+            self.end(match reason {
+                Shutdown::Requested { call } => FromWorker::Reply(call, Ok(CommandResult::Nothing)),
+                Shutdown::Removed { index } => FromWorker::Failed(self.removal(index)),
+            });
+        }
+    }
+
+    fn removal(&self, index: u64) -> ApiError {
+        let id = self.node.id();
+        let sentence = format!(
+            "Node {id} was removed from the cluster at index {index}. You can wipe its disk."
+        );
+        ApiError::new(Code::Removed, sentence)
+    }
+
+    /// Records what the node has stored last. Its outputs are ignored, so that it begins no other write.
+    pub(super) fn on_last_write(&mut self, seq: u64) {
+        self.node.handle(Input::Persisted(seq));
+        self.observe_last_write();
+    }
+
+    pub(super) fn on_write_failed(&mut self, error: ApiError) {
+        self.observe_failed_write();
+        match self.phase {
+            // Nobody relies on this write, because the node has promised nothing that isn't on its disk.
+            Phase::FinishingWrite(Shutdown::Requested { .. }) => self.writing = None,
+            _ => self.fail(error),
+        }
+    }
+
+    pub(super) fn fail(&mut self, mut error: ApiError) {
+        let batch = self.writing.take().map(|(batch, _)| batch);
+        // After other failures, the write may still succeed.
+        if matches!(
+            error.code,
+            Code::StorageFull | Code::StorageError | Code::LostEpoch
+        ) {
+            error.record =
+                batch.map(|batch| Box::new(RecordRow::decode(batch.seq, &batch.record, None)));
+        }
+        // Hidden tabs get a status only now and then.
+        self.publish_now();
+        self.end(FromWorker::Failed(error));
+    }
+
+    pub(super) fn end(&mut self, last_message: FromWorker) {
+        self.phase = Phase::Ended;
+        self.publish_recording();
+        self.act(Action::End(last_message));
+    }
+}

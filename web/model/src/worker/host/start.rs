@@ -1,0 +1,94 @@
+//! Makes a [`Host`] from what a node's disk had.
+
+use std::collections::VecDeque;
+
+use tabraft::node::{Config, Node};
+use tabraft::wal::Recovered;
+use tabraft::wire::ClusterId;
+
+use super::backlog::{Backlog, PAUSED_MAX};
+use super::link_faults::LinkFaults;
+use super::observe::Observer;
+use super::succession::Succession;
+use super::{Action, Host, Now, Phase, ticks};
+use crate::archive::Archiver;
+use crate::protocol::messages::{Assignment, CommandResult, START_CALL};
+use crate::recording::event::Occurrence;
+use crate::worker::inside::DiskPage;
+use crate::{ApiError, Code};
+
+/// What a worker has found on a node's disk when it took the disk over.
+pub struct OpenedDisk {
+    pub cluster: ClusterId,
+    pub epoch: u64,
+    pub recovered: Recovered,
+    /// What was read, and how long that took.
+    pub summary: Occurrence,
+    pub page: DiskPage,
+}
+
+impl Host {
+    /// Starts the node, gives it the messages that arrived while its disk was being opened, and answers [`START_CALL`].
+    /// Call [`Host::poll`] afterwards. The seed decides the phase of the ticks, and what link faults do.
+    ///
+    /// # Errors
+    /// `DAMAGED` if raft-rs rejects the log.
+    pub fn start(
+        now: Now,
+        assignment: &Assignment,
+        disk: OpenedDisk,
+        mut arrived: Backlog,
+        seed: u64,
+    ) -> Result<Self, ApiError> {
+        let (cluster, epoch) = (disk.cluster, disk.epoch);
+        let config = Config {
+            cluster,
+            id: assignment.node,
+            epoch,
+            seed: cluster.rotate_left(17) ^ epoch,
+            shared_store: assignment.shared_store,
+            limits: assignment.live.limits,
+        };
+        let damaged_snapshot = disk.recovered.fell_back_from;
+        let node = Node::with_rules(config, assignment.conditions.rules, disk.recovered)
+            .map_err(|error| ApiError::new(Code::Damaged, error.to_string()))?;
+        let mut random = fastrand::Rng::with_seed(seed);
+        let tick_ms = assignment.conditions.tick_ms;
+        let mut host = Self {
+            node,
+            phase: Phase::Running,
+            is_paused: false,
+            backlog: Backlog::new(PAUSED_MAX),
+            writing: None,
+            actions: VecDeque::new(),
+            now,
+            settings: assignment.live,
+            tick_ms,
+            ticker: ticks::with_random_phase(now, tick_ms, &mut random),
+            ticked_ms: now.ticking_ms,
+            drops_heartbeats: false,
+            random,
+            link_faults: LinkFaults {
+                from: assignment.node,
+                links: assignment.faults.clone(),
+            },
+            succession: Succession::default(),
+            archiver: assignment
+                .archive_first_id
+                .map(|first_id| Archiver::new(cluster, first_id, epoch)),
+            snapshot_calls: Vec::new(),
+            disk_at_start: disk.page,
+            observer: Observer::new(assignment, epoch),
+        };
+        host.announce_recovery(disk.summary, damaged_snapshot);
+        host.set_timer();
+        host.step_without_input();
+        for message in arrived.take() {
+            host.submit(message);
+        }
+        host.publish_now();
+        host.act(Action::Reply(START_CALL, Ok(CommandResult::Nothing)));
+        host.continue_shutdown();
+        Ok(host)
+    }
+}
