@@ -135,12 +135,6 @@ pub fn bytes_of(message: &JsValue) -> Option<Vec<u8>> {
     message.dyn_ref::<Uint8Array>().map(Uint8Array::to_vec)
 }
 
-/// The length of a message in bytes, or 0 if it isn't a `Uint8Array`.
-pub fn length_of(message: &JsValue) -> usize {
-    let bytes = message.dyn_ref::<Uint8Array>();
-    bytes.map_or(0, |bytes| bytes.length() as usize)
-}
-
 /// Encodes messages as plain objects. Bytes stay bytes.
 pub fn serializer() -> serde_wasm_bindgen::Serializer {
     serde_wasm_bindgen::Serializer::json_compatible().serialize_bytes_as_arrays(false)

@@ -15,6 +15,13 @@ pub fn forgotten(node: u64) -> ApiError {
     )
 }
 
+pub fn lock_lost() -> ApiError {
+    ApiError::new(
+        Code::LockLost,
+        "Another tab or worker took this node's lock, so the node stopped here.",
+    )
+}
+
 pub fn no_lock(error: LockError) -> ApiError {
     ApiError::new(Code::NoLocks, error.to_string())
 }

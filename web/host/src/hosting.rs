@@ -1,24 +1,26 @@
-//! Starts hosting a node: takes its locks, opens its database and recovers its state.
+//! Starts hosting a node: takes its locks, opens its database, recovers its state and starts the loop.
 
+use std::pin::pin;
 use std::rc::Rc;
 
-use futures_util::future::join;
-use tabraft::node::{Config, Node};
-use tabraft::wal::{self, Recovered, Replay};
+use futures_util::future::{Either, join, select, select_all};
+use futures_util::{FutureExt, StreamExt};
+use tabraft::wal::{self, Replay};
+use wasm_bindgen_futures::spawn_local;
 
-use super::archive::Archive;
-use super::failure::{forgotten, no_channel, no_lock};
-use super::inbox::Inbox;
+use super::events::{Events, Queue};
+use super::failure::{forgotten, lock_lost, no_channel, no_lock};
 use super::net::Net;
-use super::publisher::Publisher;
-use super::replica::Replica;
+use super::replica::{Replica, now};
 use super::to_page::send;
-use browser::clock;
+use super::to_tabs::ToTabs;
 use browser::lock::{self, Held, LockError, Mode};
-use model::archive::Archiver;
+use browser::{clock, next_turn};
 use model::protocol::messages::{Assignment, FromWorker};
 use model::protocol::names;
 use model::recording::event::Occurrence;
+use model::worker::host::backlog::{Backlog, OPENING_MAX, Pending};
+use model::worker::host::{Event, Host, OpenedDisk};
 use model::worker::inside::DiskPage;
 use model::{ApiError, Code};
 use storage::disk::archive::ArchiveDisk;
@@ -32,63 +34,84 @@ pub struct Took {
     pub reader: Option<Rc<DiskReader>>,
 }
 
-/// Runs a node whose lock is held. Opens its database unless that is open already.
+/// Starts the loop of a node whose lock is held, and returns the way to send it events.
 ///
 /// # Errors
 /// Why the node can't run here.
-pub async fn host(took: Took) -> Result<Replica, ApiError> {
+pub async fn start(took: Took) -> Result<Events, ApiError> {
     let Took {
         assignment,
         lock,
         reader,
     } = took;
-    let cluster = assignment.cluster.as_str();
+    let (cluster, node) = (Rc::<str>::from(&*assignment.cluster), assignment.node);
     let identity = parse_identity(&assignment.identity)?;
-    let inbox = Inbox::open(cluster, assignment.node).map_err(no_channel)?;
-    // Successors and tabs that revive nodes wait for the other two locks. This host steals them, because any
-    // host or successor that still holds one is out of date.
-    let life_locks = take_life_locks(cluster, assignment.node);
-    let (life_locks, found) = join(life_locks, find(identity, &assignment, reader)).await;
-    let (life_locks, found) = (life_locks?, found?);
-    let Found {
-        recovered,
-        what,
-        disk,
-        page,
-    } = found;
-    let config = Config {
-        cluster: identity,
-        id: assignment.node,
-        epoch: disk.epoch(),
-        seed: identity.rotate_left(17) ^ disk.epoch(),
-        shared_store: assignment.shared_store,
-        limits: assignment.live.limits,
+    let (events, mut queue) = Events::new();
+    // The channels open before the disk does, so that early messages, such as requests for a vote, aren't lost.
+    let net = Net::open(cluster.clone(), node, events.clone()).map_err(no_channel)?;
+    let opening = join(
+        take_life_locks(&cluster, node),
+        open_disk(identity, &assignment, reader),
+    );
+    let ((life_locks, opened), arrived) = keep_messages_during(opening, &mut queue).await;
+    let locks = Vec::from_iter([lock].into_iter().chain(life_locks?));
+    let (disk, found) = opened?;
+    watch_for_loss(&locks, &disk, &events)?;
+
+    let again = events.clone();
+    let replica = Replica {
+        node,
+        events: events.clone(),
+        net,
+        tabs: ToTabs::open(&assignment, events.clone()).map_err(no_channel)?,
+        disk: Rc::new(disk),
+        archive: Rc::new(ArchiveDisk::new(&cluster)),
+        next_turn: next_turn::Turn::new(move || again.send(Event::Again)).map_err(no_channel)?,
+        timer: None,
+        leader_watch: None,
+        _locks: locks,
+        cluster,
     };
-    let publisher = Publisher::new(&assignment, disk.epoch()).map_err(no_channel)?;
-    let term = recovered.hard_state.term;
-    if let Some(index) = recovered.fell_back_from {
-        let sentence = format!(
-            "The snapshot at index {index} was damaged. The node used an older one and its log."
-        );
-        publisher.tell(
-            Occurrence::Problem(ApiError::new(Code::Damaged, sentence)),
-            term,
-            clock::unix_ms(),
-        );
+    let seed = js_sys::Math::random().to_bits();
+    let host = Host::start(now(), &assignment, found, arrived, seed)?;
+    spawn_local(replica.run(host, queue));
+    Ok(events)
+}
+
+/// Moves messages from the queue into a bounded backlog until a future is ready. Nothing else sends events yet.
+async fn keep_messages_during<T>(
+    future: impl Future<Output = T>,
+    queue: &mut Queue,
+) -> (T, Backlog) {
+    let (mut future, mut arrived) = (pin!(future), Backlog::new(OPENING_MAX));
+    loop {
+        match select(future.as_mut(), queue.next()).await {
+            Either::Left((output, _)) => return (output, arrived),
+            Either::Right((Some(Event::Message(bytes)), _)) => {
+                arrived.push(Pending::Message(bytes))
+            }
+            Either::Right(_) => {}
+        }
     }
-    let node = Node::with_rules(config, assignment.conditions.rules, recovered)
-        .map_err(|error| ApiError::new(Code::Damaged, error.to_string()))?;
-    publisher.tell(what, term, clock::unix_ms());
-    let net = Net::new(cluster, assignment.node, inbox.links());
-    net.set_faults(&assignment.faults);
-    let locks = [lock].into_iter().chain(life_locks).collect();
-    let archive = assignment.archive_first_id.map(|first_id| Archive {
-        archiver: Archiver::new(identity, first_id, disk.epoch()).into(),
-        disk: ArchiveDisk::new(cluster),
-    });
-    let replica = Replica::new(&assignment, node, disk, page, archive, net, publisher);
-    replica.begin_life(inbox, locks)?;
-    Ok(replica)
+}
+
+/// Sends a fatal event when a lock or the database is lost. The node's next host takes all of its locks, some of them before
+/// it reads the database.
+///
+/// # Errors
+/// If that has already happened while the disk was being opened.
+fn watch_for_loss(locks: &[Held], disk: &Disk, events: &Events) -> Result<(), ApiError> {
+    let mut lost = select_all(locks.iter().map(|lock| Box::pin(lock.lost())));
+    if (&mut lost).now_or_never().is_some() {
+        return Err(lock_lost());
+    }
+    if let Some(error) = disk.ended() {
+        return Err(error.into());
+    }
+    events.spawn(lost.map(|_| Event::Fatal(lock_lost())));
+    let events = events.clone();
+    disk.on_closed(move |error| events.send(Event::Fatal(error.clone().into())));
+    Ok(())
 }
 
 pub fn parse_identity(digits: &str) -> Result<u64, ApiError> {
@@ -96,21 +119,12 @@ pub fn parse_identity(digits: &str) -> Result<u64, ApiError> {
         .map_err(|_| ApiError::new(Code::Protocol, "The page sent an invalid cluster identity."))
 }
 
-/// What was found on a disk when it was taken over.
-struct Found {
-    recovered: Recovered,
-    /// What was read, and how long that took.
-    what: Occurrence,
-    disk: Disk,
-    page: DiskPage,
-}
-
 /// Takes over the disk. If its newest snapshot is damaged, tries an older one.
-async fn find(
+async fn open_disk(
     identity: u64,
     assignment: &Assignment,
     reader: Option<Rc<DiskReader>>,
-) -> Result<Found, ApiError> {
+) -> Result<(Disk, OpenedDisk), ApiError> {
     let began_ms = clock::ticking_ms();
     let node = assignment.node;
     let opened = disk::take_over(reader, &assignment.cluster, node, assignment.durability).await;
@@ -134,9 +148,11 @@ async fn find(
         }
     };
     let bytes = |rows: &[(u64, Vec<u8>)]| rows.iter().map(|(_, it)| it.len()).sum::<usize>();
-    Ok(Found {
+    let found = OpenedDisk {
+        cluster: identity,
+        epoch: disk.epoch(),
         page: DiskPage::at_start(&tables, recovered.snapshot.0),
-        what: Occurrence::Recovered {
+        summary: Occurrence::Recovered {
             records: tables.records.len() as u64,
             entries: recovered.entries.len() as u64,
             snapshots: tables.snapshots.len() as u64,
@@ -145,8 +161,8 @@ async fn find(
             replay_ms: clock::ticking_ms() - read_ms,
         },
         recovered,
-        disk,
-    })
+    };
+    Ok((disk, found))
 }
 
 /// Takes the node's lock. Returns `None` if another host holds it and the assignment says not to wait.
@@ -169,7 +185,8 @@ pub async fn lock_if_free(assignment: &Assignment) -> Result<Option<Held>, LockE
     lock::acquire(&name, Mode::IfAvailable).await
 }
 
-/// Takes the locks whose release tells others that this host has ended.
+/// Takes the locks whose release tells followers and tabs that this host has ended. It steals them, because any host or
+/// successor that still holds one is out of date.
 async fn take_life_locks(cluster: &str, node: u64) -> Result<[Held; 2], ApiError> {
     let take = async |name: String| {
         let taken = lock::acquire(&name, Mode::Steal).await;

@@ -1,38 +1,27 @@
-//! The worker, which hosts one node.
+//! The worker, which hosts one node. Its decisions are in [`model::worker::host`], and this crate connects them to the browser.
 //!
-//! - [`worker`]: exchanges messages with the page
-//! - [`hosting`]: takes a node's locks, opens its database and recovers its state
-//! - [`replica`]: runs the node with its database, inbox and timer
-//! - `archive`: holds its replies back until the archive has their entries
-//! - `ticks`: gives it its ticks, several at once while it is idle
-//! - [`commands`]: carries out what the page asks of a running node
-//! - [`spare`]: stands by to become the next host of a node that dies
-//! - [`succession`]: waits for the leader's death and takes over
-//! - [`stopping`]: stops a node gracefully
-//! - [`sleep`]: reacts when the worker was frozen
-//! - `inbox`: receives envelopes, even while the node is being opened
-//! - [`net`]: sends envelopes, with link faults
-//! - `links`: the channels between nodes
-//! - [`publisher`]: publishes status and events to all tabs; [`to_page`]: sends messages to the page
-//! - [`read_disk`]: reads a disk for display, instead of hosting a node
-//! - [`failure`]: why a node can't run
+//! - [`worker`]: receives the page's messages
+//! - `hosting`: takes a node's locks, opens its database and starts the loop
+//! - `replica`: **the loop**; `events`: its queue
+//! - `operations`: disk writes and other slow work; `leader_watch`: waits for the leader's crash
+//! - `net`: the channels of clients and nodes; `links`: those between nodes
+//! - `to_tabs`: publishes statuses and events; `to_page`: sends messages to the page that started this worker
+//! - `spare`: stands by to become the next host of a node that crashes
+//! - `read_disk`: reads a disk for display, instead of hosting a node
+//! - `failure`: why a node can't run
 
-mod archive;
-mod commands;
+mod events;
 mod failure;
 mod hosting;
-mod inbox;
+mod leader_watch;
 mod links;
 mod net;
-mod publisher;
+mod operations;
 mod read_disk;
 mod replica;
-mod sleep;
 mod spare;
-mod stopping;
-mod succession;
-mod ticks;
 mod to_page;
+mod to_tabs;
 pub mod worker;
 
 #[cfg(test)]

@@ -204,22 +204,23 @@ impl Header {
     }
 }
 
-/// An envelope with Raft messages, and the nodes that get it.
+/// An envelope with Raft messages, the nodes that get it, and the turn that sends it.
 pub struct Group {
     to: Vec<NodeId>,
     envelope: Envelope,
+    turn: Turn,
 }
 
 impl Group {
     const MAX: usize = u8::MAX as usize;
 
-    pub fn new(to: NodeId, envelope: Envelope) -> Self {
+    pub fn new(to: NodeId, envelope: Envelope, turn: Turn) -> Self {
         let to = vec![to];
-        Self { to, envelope }
+        Self { to, envelope, turn }
     }
 
-    /// Adds a node if it gets the same messages, apart from their receiver. Returns whether it does.
-    pub fn add(&mut self, to: NodeId, envelope: &Envelope) -> bool {
+    /// Adds a node if it gets the same messages in the same turn, apart from their receiver. Returns whether it does.
+    pub fn add(&mut self, to: NodeId, envelope: &Envelope, turn: Turn) -> bool {
         let (Body::Raft(ours), Body::Raft(theirs)) = (&self.envelope.body, &envelope.body) else {
             return false;
         };
@@ -231,6 +232,7 @@ impl Group {
             } == *ours
         };
         let fits = self.to.len() < Self::MAX
+            && turn == self.turn
             && ours.len() == theirs.len()
             && ours.iter().zip(theirs).all(is_same);
         if fits {
@@ -240,7 +242,7 @@ impl Group {
     }
 
     /// Sends the envelope. Without a receiver (0), its messages are for all who get them.
-    pub fn send(mut self, links: &Links, turn: Turn) -> Result<(), JsValue> {
+    pub fn send(mut self, links: &Links) -> Result<(), JsValue> {
         if self.to.len() > 1
             && let Body::Raft(messages) = &mut self.envelope.body
         {
@@ -248,7 +250,7 @@ impl Group {
                 message.to = 0;
             }
         }
-        links.send(&self.to, &turn.encode_with(&self.envelope))
+        links.send(&self.to, &self.turn.encode_with(&self.envelope))
     }
 }
 
@@ -316,9 +318,11 @@ mod tests {
 
     #[test]
     fn only_equal_messages_are_sent_together() {
-        let mut group = Group::new(2, heartbeat(2, 5));
-        assert!(group.add(3, &heartbeat(3, 5)));
-        assert!(!group.add(4, &heartbeat(4, 6)));
+        let turn = Turn::default();
+        let mut group = Group::new(2, heartbeat(2, 5), turn);
+        assert!(group.add(3, &heartbeat(3, 5), turn));
+        assert!(!group.add(4, &heartbeat(4, 6), turn));
+        assert!(!group.add(4, &heartbeat(4, 5), Turn::end_of(0)));
         assert_eq!(group.to, [2, 3]);
     }
 

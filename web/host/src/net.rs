@@ -1,21 +1,23 @@
-//! Sends a node's messages, and applies link faults to them.
+//! A node's BroadcastChannels: its inbox for requests, the channels of its clients, and its [`links`](super::links) to other
+//! nodes.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
-use std::rc::{Rc, Weak};
+use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use tabraft::wire::{Address, ClientId, Envelope, NodeId};
 use wasm_bindgen::JsValue;
 
+use super::events::Events;
 use super::links::{Group, Links};
-use browser::channel::Channel;
+use browser::channel::{Channel, bytes_of};
 use browser::clock;
 use model::protocol::names;
 use model::recording::turn::Turn;
+use model::worker::host::Event;
 use model::worker::host::budget::Budget;
-use model::{FaultyLink, LinkFault};
 
 /// The most channels to clients that are kept open.
 const CLIENTS_MAX: usize = 64;
@@ -24,96 +26,70 @@ const CLIENTS_MAX: usize = 64;
 const CLIENT_IDLE_MS: f64 = 2_000.0;
 /// The most envelopes that may be delayed at once. Further ones are lost, as on a saturated link.
 const DELAYED_MAX: usize = 10_000;
-/// The outgoing links of one node. Faults affect only links between nodes, never those to clients.
+
+/// Once it is dropped, nothing more is received or sent, not even a delayed message.
 pub struct Net {
-    cluster: String,
-    node: u64,
-    /// Of the whole cluster, from [`FaultyLink::join`].
-    faults: RefCell<Vec<FaultyLink>>,
+    cluster: Rc<str>,
+    _inbox: Channel,
     /// Channels to clients, each with the time of its last use.
-    clients: RefCell<HashMap<ClientId, (Channel, f64)>>,
-    links: Weak<Links>,
+    clients: HashMap<ClientId, (Channel, f64)>,
+    links: Rc<Links>,
     /// The last envelope. Other nodes may get the same.
-    group: RefCell<Option<Group>>,
+    group: Option<Group>,
     delayed: Rc<RefCell<Budget>>,
 }
 
 impl Net {
-    pub fn new(cluster: &str, node: u64, links: Weak<Links>) -> Self {
-        Self {
-            cluster: cluster.into(),
-            node,
-            faults: RefCell::default(),
-            clients: RefCell::default(),
-            links,
-            group: RefCell::default(),
+    /// Sends an event for each message that arrives from now on.
+    ///
+    /// # Errors
+    /// If the browser has no `BroadcastChannel`.
+    pub fn open(cluster: Rc<str>, node: NodeId, events: Events) -> Result<Self, JsValue> {
+        // Anything but bytes becomes an empty message, which the node counts as garbage.
+        let arrive =
+            move |message| events.send(Event::Message(bytes_of(&message).unwrap_or_default()));
+        Ok(Self {
+            _inbox: Channel::receiver(&names::node_channel(&cluster, node), arrive.clone())?,
+            clients: HashMap::new(),
+            links: Links::open(&cluster, node, Rc::new(arrive))?,
+            group: None,
             delayed: Rc::new(RefCell::new(Budget::new(DELAYED_MAX))),
+            cluster,
+        })
+    }
+
+    /// Sends an envelope. Call [`Net::flush`] after the last one.
+    pub fn send(&mut self, to: Address, envelope: Envelope, turn: Turn, delay_ms: Option<f64>) {
+        match (to, delay_ms) {
+            (Address::Client(id), _) => warn(self.reply(id, &envelope.encode())),
+            (Address::Node(id), Some(ms)) => self.send_late(id, turn.encode_with(&envelope), ms),
+            (Address::Node(id), None) => self.gather(id, envelope, turn),
         }
     }
 
-    pub fn set_faults(&self, faults: &[FaultyLink]) {
-        self.faults.replace(faults.to_vec());
-    }
-
-    pub fn has_faults(&self) -> bool {
-        !self.faults.borrow().is_empty()
-    }
-
-    fn fault(&self, to: NodeId) -> Option<LinkFault> {
-        Some(FaultyLink::in_force(&self.faults.borrow(), self.node, to))
-            .filter(|fault| *fault != LinkFault::default())
-    }
-
-    /// Whether a link fault drops the next envelope for this address.
-    pub fn loses(&self, to: Address) -> bool {
-        let Address::Node(id) = to else { return false };
-        self.fault(id).is_some_and(|fault| happens(fault.loss_pct))
-    }
-
-    /// Sends an envelope. Call [`Net::flush`] after the last one of a turn.
-    pub fn send(&self, to: Address, envelope: Envelope, turn: Turn) {
-        let id = match to {
-            Address::Node(id) => id,
-            Address::Client(id) => return warn(self.reply(id, &envelope.encode())),
-        };
-        let Some(fault) = self.fault(id) else {
-            return self.gather(id, envelope, turn);
-        };
-
-        let bytes = turn.encode_with(&envelope);
-        if happens(fault.duplicate_pct) {
-            self.send_late(id, bytes.clone(), &fault);
-        }
-        self.send_late(id, bytes, &fault);
-    }
-
-    fn gather(&self, to: u64, envelope: Envelope, turn: Turn) {
-        let is_added = {
-            let mut group = self.group.borrow_mut();
-            group.as_mut().is_some_and(|it| it.add(to, &envelope))
-        };
-        if !is_added {
-            self.flush(turn);
-            self.group.replace(Some(Group::new(to, envelope)));
+    fn gather(&mut self, to: NodeId, envelope: Envelope, turn: Turn) {
+        if !self
+            .group
+            .as_mut()
+            .is_some_and(|group| group.add(to, &envelope, turn))
+        {
+            self.flush();
+            self.group = Some(Group::new(to, envelope, turn));
         }
     }
 
     /// Sends what is still waiting for other receivers of the same messages.
-    pub fn flush(&self, turn: Turn) {
-        let Some(group) = self.group.take() else {
-            return;
-        };
-        if let Some(links) = self.links.upgrade() {
-            warn(group.send(&links, turn));
+    pub fn flush(&mut self) {
+        if let Some(group) = self.group.take() {
+            warn(group.send(&self.links));
         }
     }
 
-    fn reply(&self, to: ClientId, bytes: &[u8]) -> Result<(), JsValue> {
-        let mut clients = self.clients.borrow_mut();
-        if clients.len() >= CLIENTS_MAX && !clients.contains_key(&to) {
-            clients.clear();
+    fn reply(&mut self, to: ClientId, bytes: &[u8]) -> Result<(), JsValue> {
+        if self.clients.len() >= CLIENTS_MAX && !self.clients.contains_key(&to) {
+            self.clients.clear();
         }
-        let (channel, used_ms) = match clients.entry(to) {
+        let (channel, used_ms) = match self.clients.entry(to) {
             Entry::Occupied(client) => client.into_mut(),
             Entry::Vacant(vacant) => {
                 let name = names::client_channel(&self.cluster, to);
@@ -125,38 +101,27 @@ impl Net {
     }
 
     /// Closes the channels to clients that haven't asked anything for a while.
-    pub fn forget_clients(&self) {
+    pub fn close_idle_clients(&mut self) {
         let since = clock::ticking_ms() - CLIENT_IDLE_MS;
-        let mut clients = self.clients.borrow_mut();
-        clients.retain(|_, (_, used_ms)| *used_ms > since);
+        self.clients.retain(|_, (_, used_ms)| *used_ms > since);
     }
 
-    fn send_late(&self, to: NodeId, bytes: Vec<u8>, fault: &LinkFault) {
-        let delay_ms = fault.delay_ms + fault.jitter_ms * js_sys::Math::random();
-        let links = self.links.clone();
-        let send = move |bytes: &[u8]| {
-            if let Some(links) = links.upgrade() {
-                warn(links.send(&[to], bytes));
-            }
-        };
+    fn send_late(&self, to: NodeId, bytes: Vec<u8>, delay_ms: f64) {
         if delay_ms < 1.0 {
-            return send(&bytes);
+            return warn(self.links.send(&[to], &bytes));
         }
-        let length = bytes.len();
-        if !self.delayed.borrow_mut().take(length) {
+        if !self.delayed.borrow_mut().take(bytes.len()) {
             return;
         }
-        let delayed = self.delayed.clone();
+        let (links, delayed) = (Rc::downgrade(&self.links), self.delayed.clone());
         Timeout::new(delay_ms as u32, move || {
-            delayed.borrow_mut().give(length);
-            send(&bytes);
+            delayed.borrow_mut().give(bytes.len());
+            if let Some(links) = links.upgrade() {
+                warn(links.send(&[to], &bytes));
+            }
         })
         .forget();
     }
-}
-
-fn happens(percent: f64) -> bool {
-    js_sys::Math::random() * 100.0 < percent
 }
 
 fn warn(sent: Result<(), JsValue>) {

@@ -1,6 +1,6 @@
 //! Exchanges messages with the page. A worker hosts only one node, and then ends.
 
-use std::cell::RefCell;
+use std::cell::OnceCell;
 use std::rc::Rc;
 
 use wasm_bindgen::JsCast;
@@ -8,17 +8,18 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
+use super::events::Events;
 use super::hosting::{self, Took};
-use super::replica::Replica;
 use super::spare::Spare;
 use super::to_page::{reply, send};
 use model::protocol::messages::{
     Assignment, BUILD, CommandResult, FromWorker, START_CALL, ToWorker,
 };
+use model::worker::host::Event;
 use model::{ApiError, Code};
 
-/// The node, once it is running.
-type Slot = Rc<RefCell<Option<Replica>>>;
+/// The way to the node's loop, once it is running.
+type Slot = Rc<OnceCell<Events>>;
 
 /// Starts to receive messages from the page and reports that it is ready. Earlier messages are lost.
 pub fn run() {
@@ -50,8 +51,8 @@ pub fn run() {
                 );
             }),
             Ok(ToWorker::Call(id, call)) => {
-                if let Some(replica) = &*slot.borrow() {
-                    replica.handle(id, call);
+                if let Some(events) = slot.get() {
+                    events.send(Event::Call(id, call));
                 }
             }
             Err(error) => send(&FromWorker::Failed(ApiError::new(
@@ -83,12 +84,12 @@ async fn begin(assignment: Assignment, slot: &Slot) {
     }
 }
 
+/// If the node starts, its loop answers [`START_CALL`].
 async fn host(took: Took, slot: &Slot) {
-    let started = match hosting::host(took).await {
-        Ok(replica) => Ok(slot.replace(Some(replica))),
-        Err(error) => Err(storage::quota::explain(error).await),
-    };
-    reply(START_CALL, started.map(|_| CommandResult::Nothing));
+    match hosting::start(took).await {
+        Ok(events) => drop(slot.set(events)),
+        Err(error) => reply(START_CALL, Err(storage::quota::explain(error).await)),
+    }
 }
 
 /// Reports panics to the page. A panic ends the node like any crash.
