@@ -149,6 +149,7 @@ declare namespace Tabraft {
   type Written = { index: number; term: number };
   type LinkFault = { delayMs: number; jitterMs: number; lossPct: number; duplicatePct: number };
   type Failure = { who: "leader" | "follower"; fault: "none" | "crash" | "stop" | "pause" | "cut" | "deaf" | "link" | "slow-disk" | "hung-disk"; delayMs: number };
+  /** `waitMs` is the downtime, or `null` if writes didn't resume while the fault lasted. `discarded` says why a trial doesn't count. */
   type Trial = {
     atMs: number; node: number; waitMs: number | null; untilRepaired: boolean; revived: boolean; acknowledged: number; failed: number;
     discarded: "late-timer" | "disturbed" | "not-injected" | "load" | null;
@@ -237,7 +238,19 @@ declare namespace Tabraft {
     event?: number; action?: "now" | "delay" | "duplicate" | "drop"; delayMs?: number;
   };
   type Moment = {
-    ms: number; plays: boolean; speed: number; step: string; violation: string; run: number; runs: number[]; endMs: number; events: number; acts: number;
+    /** The current virtual time. */
+    ms: number; plays: boolean; speed: number;
+    /** What happened in the most recent step. */
+    step: string;
+    /** Which safety check has failed, if any. */
+    violation: string;
+    /** The number of the current run, which is one of `runs`. */
+    run: number; runs: number[];
+    /** The latest virtual time that this run has reached. It is larger than `ms` after you have gone back. */
+    endMs: number;
+    /** How many events have happened in this run. `acts` counts your actions. */
+    events: number; acts: number;
+    /** The upcoming events. The list is empty while time runs faster than 0.1×. */
     coming: { id: number; atMs: number; what: string; exactly: string; isMessage: boolean; from: number; to: number }[];
   };
 
