@@ -180,6 +180,7 @@ pub fn quantile(sorted: &[f64], share: f64) -> Option<f64> {
         .copied()
 }
 
+/// The middle value, or the mean of the two middle values.
 pub fn median(all: impl IntoIterator<Item = f64>) -> Option<f64> {
     let sorted = sorted(all);
     let (low, high) = (

@@ -10,7 +10,7 @@ use tabraft_browser_tests::case::Case;
 use tabraft_browser_tests::processes;
 use tabraft_browser_tests::tab::Tab;
 
-use crate::cell::{Durability, quantile, sorted};
+use crate::cell::{Durability, median};
 use crate::options::Options;
 use crate::report::Progress;
 use crate::stage::{Check, Stage, now_and_then};
@@ -24,7 +24,6 @@ const DEADLINE: Duration = Duration::from_secs(30);
 #[serde(rename_all = "camelCase")]
 pub struct Downtimes {
     pub p50_ms: f64,
-
     pub longest_ms: f64,
     pub all_ms: Vec<f64>,
 }
@@ -33,12 +32,9 @@ impl Downtimes {
     pub fn of(all: Vec<f64>) -> Result<Self> {
         let before = all.iter().find(|it| **it <= 0.0);
         ensure!(before.is_none(), "a term began before the death: {all:?}");
-        let sorted = sorted(all.iter().copied());
-        let at = |share| quantile(&sorted, share).context("there were no deaths");
         Ok(Self {
-            p50_ms: at(0.5)?,
-
-            longest_ms: at(1.0)?,
+            p50_ms: median(all.iter().copied()).context("there were no deaths")?,
+            longest_ms: all.iter().copied().fold(0.0, f64::max),
             all_ms: all,
         })
     }

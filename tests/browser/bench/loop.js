@@ -39,5 +39,7 @@ const measure = async ({ inFlight, warmMs, ms }, one) => {
 const percentiles = (latencies) => {
   const sorted = Float64Array.from(latencies, (it) => it + (Math.random() - 0.5) * 0.1).sort();
   const at = (share) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? null;
-  return { p50Ms: at(0.5), p99Ms: at(0.99) };
+  // The same method as `median` in cell.rs.
+  const p50Ms = sorted.length ? (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2 : null;
+  return { p50Ms, p99Ms: at(0.99) };
 };

@@ -13,7 +13,7 @@ use anyhow::{Context, Result, ensure};
 use fastrand::Rng;
 use tonic::transport::Channel;
 
-use crate::cell::{Cell, Durability, Figures, Op, Shape, Who, quantile, shapes, sorted};
+use crate::cell::{Cell, Durability, Figures, Op, Shape, Who, median, quantile, shapes, sorted};
 use crate::options::Options;
 use crate::report::Progress;
 use crate::stage::Check;
@@ -198,7 +198,7 @@ async fn run(trio: &Trio, leader: usize, shape: Shape, options: &Options) -> Res
     Ok(Run {
         figures: Figures {
             per_second: latencies.len() as f64 / measured.as_secs_f64(),
-            p50_ms: quantile(&latencies, 0.5),
+            p50_ms: median(latencies.iter().copied()),
             p99_ms: quantile(&latencies, 0.99),
             answered: answered.get(),
             failed: failed.take(),
