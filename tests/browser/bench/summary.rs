@@ -5,7 +5,7 @@ use crate::failover::Downtimes;
 use crate::faults::{Faults, Waits};
 use crate::results::Results;
 use crate::turns::Turn;
-use crate::{archive, builds, pair};
+use crate::{archive, builds, pair, windows};
 
 pub struct Table {
     /// The name in the comments `<!-- name: begin -->` and `<!-- name: end -->` around this table in `docs/speed.md`.
@@ -442,6 +442,12 @@ pub fn headlines(all: &Results) -> Option<String> {
         (
             "Downtime after the leader crashes, if the browser reports the crash (the default)",
             wait(&all.faults.crash_in_tabs.page_ms)?,
+            "not applicable".to_owned(),
+        ),
+        (
+            "Downtime after the leader's window is closed, as in the animation",
+            // Rounded as in the table that `docs/speed.md` has for windows.
+            format!("{:.0} ms", windows::closed_window_ms(&all.windows)?),
             "not applicable".to_owned(),
         ),
     ];

@@ -17,6 +17,9 @@ use crate::stage::play_for;
 
 const SAMPLE: Duration = Duration::from_secs(5);
 
+/// The name of the row that the README quotes.
+const THREE_WINDOWS: &str = "3 windows";
+
 /// Presses a button, and returns the time until the node has reported from its new host.
 const OPEN: &str = "
     const { cluster, nodes } = await tabraft.status();
@@ -72,7 +75,7 @@ enum Place {
 }
 
 pub async fn measure(options: &Options, progress: &Progress) -> Result<Vec<Row>> {
-    let mut plans = vec![("3 windows".to_owned(), dist(), 3, Place::Windows)];
+    let mut plans = vec![(THREE_WINDOWS.to_owned(), dist(), 3, Place::Windows)];
     for &nodes in if options.quick { &[3][..] } else { &[3, 9] } {
         plans.push((format!("{nodes} tabs"), dist(), nodes, Place::Tabs));
         let baseline = std::env::var_os("BENCH_BASELINE").map(PathBuf::from);
@@ -153,6 +156,12 @@ async fn cost_ms(case: &Case, front: &Tab, keeps_writing: bool) -> Result<f64> {
         * processor_time(&pids)
             .saturating_sub(before)
             .div_duration_f64(SAMPLE))
+}
+
+/// The median failover time after the leader's window is closed.
+pub fn closed_window_ms(rows: &[Row]) -> Option<f64> {
+    let row = rows.iter().find(|row| row.name == THREE_WINDOWS)?;
+    median(row.turns.iter().map(|turn| turn.failover_ms))
 }
 
 /// The medians, in Markdown.
