@@ -62,10 +62,8 @@ pub async fn measure(
         checks.push(check);
         let mut etcd = None;
         if has_etcd {
-            let (cells, check) = etcd::measure_shapes(&RUNS, 1, options).await?;
-            etcd = Some(Turn::of(
-                cells.into_iter().flat_map(|it| it.runs).collect(),
-            )?);
+            let (turn, check) = of_etcd(options).await?;
+            etcd = Some(turn);
             checks.push(check);
         }
         let of_etcd = etcd.as_ref().map(|it| format!(", etcd {}", it.in_short()));
@@ -78,6 +76,15 @@ pub async fn measure(
         rounds.push(Round { limit, ours, etcd });
     }
     Ok((rounds, checks))
+}
+
+async fn of_etcd(options: &Options) -> Result<(Turn, Check)> {
+    etcd::Trio::with(&[], async |trio| {
+        let (cells, check) = etcd::measure_shapes(trio, &RUNS, 1, options).await?;
+        let runs = cells.into_iter().flat_map(|it| it.runs);
+        Ok((Turn::of(runs.collect())?, check))
+    })
+    .await
 }
 
 pub async fn of_tabraft(case: &Case, options: &Options) -> Result<(Turn, Check)> {

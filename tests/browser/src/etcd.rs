@@ -1,17 +1,21 @@
 //! Runs an etcd cluster on loopback, normally of three members, with Debian's etcd and mostly its default
-//! settings. The processes end with the test or the measurement that started them.
+//! settings. The processes end with the test or the measurement that started them. Their logs are in a folder
+//! of the caller, so that they are still there when a failure is reported.
 
 pub mod imitation;
 
-use std::process::Stdio;
+use std::fs::File;
+use std::io::Write;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use base64::prelude::{BASE64_STANDARD as BASE64, Engine};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::process::{Child, Command};
 
+use crate::case::Case;
 use crate::http;
 use crate::runner::Missing;
 use crate::wait::eventually;
@@ -22,6 +26,29 @@ struct Member {
     process: Option<Child>,
     client_port: u16,
     peer_port: u16,
+    /// All processes of this member append to it.
+    log: File,
+}
+
+impl Member {
+    /// Fails if the process has exited by itself, and adds the exit status to the log.
+    fn ensure_alive(&mut self) -> Result<()> {
+        if let Some(process) = &mut self.process
+            && let Some(status) = process.try_wait()?
+        {
+            self.process = None;
+            writeln!(self.log, "etcd exited by itself ({status})")?;
+            bail!("etcd on port {} exited by itself", self.client_port);
+        }
+        Ok(())
+    }
+}
+
+impl Drop for Member {
+    /// A test that fails drops its members. If one has exited, its log should say so.
+    fn drop(&mut self) {
+        let _logged = self.ensure_alive();
+    }
 }
 
 pub struct Trio {
@@ -39,14 +66,48 @@ pub fn version() -> Option<String> {
     Some(first.rsplit(' ').next()?.to_owned())
 }
 
+/// The members' logs in a folder.
+pub fn logs(folder: &Path) -> Vec<PathBuf> {
+    let files = std::fs::read_dir(folder).into_iter().flatten().flatten();
+    let mut logs: Vec<PathBuf> = files
+        .filter(|file| file.file_name().to_string_lossy().starts_with("etcd-"))
+        .map(|file| file.path())
+        .collect();
+    logs.sort();
+    logs
+}
+
+/// Names each member's log in a folder and quotes its last lines, for the report of a failure.
+pub fn quote_logs(folder: &Path) -> String {
+    const LINES: usize = 3;
+    let mut quote = String::new();
+    for path in logs(folder) {
+        quote += &format!("\n{} ends with:", path.display());
+        let bytes = std::fs::read(&path).unwrap_or_default();
+        let text = String::from_utf8_lossy(&bytes);
+        for line in text
+            .lines()
+            .skip(text.lines().count().saturating_sub(LINES))
+        {
+            quote += &format!("\n  {line:.400}");
+        }
+    }
+    quote
+}
+
 impl Trio {
     /// Starts three members. `more` are further arguments, such as `--cors=*`.
-    pub async fn start(more: &[&str]) -> Result<Self> {
-        Self::of(3, more).await
+    pub async fn start(case: &Case, more: &[&str]) -> Result<Self> {
+        Self::of(case, 3, more).await
     }
 
     /// Does the same for any number of members.
-    pub async fn of(count: usize, more: &[&str]) -> Result<Self> {
+    pub async fn of(case: &Case, count: usize, more: &[&str]) -> Result<Self> {
+        Self::logging_to(case.folder(), count, more).await
+    }
+
+    /// Does the same outside a test. The members write their logs into the folder `logs`.
+    pub async fn logging_to(logs: &Path, count: usize, more: &[&str]) -> Result<Self> {
         ensure!(
             version().is_some(),
             Missing("there is no etcd on PATH: run `make setup`".into())
@@ -62,13 +123,19 @@ impl Trio {
             ports.push(listener.local_addr()?.port());
         }
         drop(held);
-        let members = ports.chunks(2).map(|pair| Member {
-            process: None,
-            client_port: pair[0],
-            peer_port: pair[1],
-        });
+        let mut members = vec![];
+        for (at, pair) in ports.chunks(2).enumerate() {
+            // A test may start several clusters, so the name includes the port.
+            let log = logs.join(format!("etcd-{}-n{at}.log", pair[0]));
+            members.push(Member {
+                process: None,
+                client_port: pair[0],
+                peer_port: pair[1],
+                log: File::options().create(true).append(true).open(log)?,
+            });
+        }
         let mut trio = Self {
-            members: members.collect(),
+            members,
             more: more.iter().map(|it| (*it).to_owned()).collect(),
             folder,
         };
@@ -85,12 +152,8 @@ impl Trio {
         let cluster: Vec<String> = all.map(|(n, it)| format!("n{n}={}", peer(it))).collect();
         let (member, name) = (&self.members[at], format!("n{at}"));
         let client = self.url(at);
-        let log = std::fs::File::options()
-            .create(true)
-            .append(true)
-            .open(self.folder.path().join(format!("{name}.log")))?;
         let process = Command::new("etcd")
-            .args(["--name", &name, "--logger", "zap", "--log-level", "error"])
+            .args(["--name", &name, "--logger", "zap", "--log-level", "info"])
             .arg("--data-dir")
             .arg(self.folder.path().join(&name))
             .args([
@@ -105,8 +168,8 @@ impl Trio {
             // With values of 64 KiB, the default quota of two gigabytes would be full within a minute.
             .args(["--quota-backend-bytes", "8589934592"])
             .args(&self.more)
-            .stdout(Stdio::null())
-            .stderr(log)
+            .stdout(member.log.try_clone()?)
+            .stderr(member.log.try_clone()?)
             .kill_on_drop(true)
             .spawn()
             .context("starting etcd")?;
@@ -129,13 +192,15 @@ impl Trio {
         Ok(())
     }
 
-    /// Kills a member with SIGKILL.
+    /// Kills a member with SIGKILL. Fails if it has exited by itself.
     pub async fn kill(&mut self, at: usize) -> Result<()> {
-        let process = self.members[at].process.take();
+        let member = &mut self.members[at];
+        member.ensure_alive()?;
+        let process = member.process.take();
         let mut process = process.context("the member isn't running")?;
         process.start_kill()?;
         process.wait().await?;
-        Ok(())
+        Ok(writeln!(member.log, "etcd was killed on purpose")?)
     }
 
     pub async fn end(mut self) -> Result<()> {
@@ -208,7 +273,7 @@ impl Trio {
 
     /// Waits until all members answer and one of them leads. Returns the leader's position.
     pub async fn healthy(&self) -> Result<usize> {
-        let healthy = eventually("etcd to have a leader", SOON, async || {
+        eventually("etcd to have a leader", SOON, async || {
             let status = self.ctl(&["endpoint", "status", "-w", "json"]).await?;
             let status: Vec<Value> = serde_json::from_str(&status)?;
             ensure!(status.len() == self.members.len(), "{status:?}");
@@ -219,17 +284,7 @@ impl Trio {
             let leader = status.iter().find(leads).context("no member leads")?;
             let at = (0..self.members.len()).find(|at| leader["Endpoint"] == self.url(*at));
             at.context("the leader isn't one of these members")
-        });
-        healthy.await.with_context(|| self.complaints())
-    }
-
-    /// The last line of each member's log.
-    fn complaints(&self) -> String {
-        let logs = (0..self.members.len()).map(|at| {
-            let log = self.folder.path().join(format!("n{at}.log"));
-            let log = std::fs::read_to_string(log).unwrap_or_default();
-            log.lines().next_back().unwrap_or_default().to_owned()
-        });
-        logs.collect::<Vec<_>>().join("\n")
+        })
+        .await
     }
 }

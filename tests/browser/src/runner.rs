@@ -34,7 +34,7 @@ use tokio::runtime::Runtime;
 
 use crate::browser::{Kind, Purpose};
 use crate::case::{Case, Home, workspace};
-use crate::{cores, processes};
+use crate::{cores, etcd, processes};
 
 /// The default time limit for a test. `CASE_SECONDS` overrides it. Tests wait for conditions, which have limits of
 /// their own, so this only ends a test that hangs.
@@ -412,5 +412,6 @@ fn run_one(entry: &Entry, case: &Case, runtime: &Runtime) -> Result<()> {
     for line in case.browser.storage_complaints().iter().take(10) {
         context += &format!("\nthe browser: {line}");
     }
+    context += &etcd::quote_logs(&evidence.folder);
     Err(error.context(context))
 }

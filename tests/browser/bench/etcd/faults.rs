@@ -26,17 +26,19 @@ pub enum Signal {
 
 /// The wait of each trial, in milliseconds.
 pub async fn waits(signal: Signal, trials: u64) -> Result<Vec<f64>> {
-    let (mut trio, mut all) = (Trio::start(&FLAGS).await?, Vec::new());
-    for _ in 0..trials {
-        let leader = trio.leader().await?;
-        all.push(trial(&mut trio, leader, signal).await?);
-        match signal {
-            Signal::Kill => trio.run(leader)?,
-            Signal::Stop => trio.freeze(leader, false)?,
+    Trio::with(&FLAGS, async |trio| {
+        let mut all = Vec::new();
+        for _ in 0..trials {
+            let leader = trio.leader().await?;
+            all.push(trial(trio, leader, signal).await?);
+            match signal {
+                Signal::Kill => trio.run(leader)?,
+                Signal::Stop => trio.freeze(leader, false)?,
+            }
         }
-    }
-    trio.end().await?;
-    Ok(all)
+        Ok(all)
+    })
+    .await
 }
 
 /// Two writers ask a follower each, which forwards to a new leader at once. The first one's writes count.

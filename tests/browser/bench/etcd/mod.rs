@@ -20,7 +20,7 @@ use crate::stage::Check;
 
 pub use faults::{Signal, waits};
 pub use tabraft_browser_tests::etcd::version;
-use trio::Trio;
+pub use trio::Trio;
 
 /// The maximum number of operations per connection. With more or fewer, etcd was slower here.
 const PER_CONNECTION: u64 = 32;
@@ -36,7 +36,10 @@ pub async fn measure(options: &Options, progress: &Progress) -> Result<(Vec<Cell
             .copied()
             .filter(|it| it.value_bytes == size)
             .collect();
-        let (new, check) = measure_shapes(&some, options.runs, options).await?;
+        let (new, check) = Trio::with(&[], async |trio| {
+            measure_shapes(trio, &some, options.runs, options).await
+        })
+        .await?;
         new.iter().for_each(|cell| progress.cell(cell));
         cells.extend(new);
         checks.push(check);
@@ -44,13 +47,13 @@ pub async fn measure(options: &Options, progress: &Progress) -> Result<(Vec<Cell
     Ok((cells, checks))
 }
 
-/// Measures shapes with the same value size, in new processes.
+/// Measures shapes with the same value size. The members must be new.
 pub async fn measure_shapes(
+    trio: &Trio,
     shapes: &[Shape],
     runs: u64,
     options: &Options,
 ) -> Result<(Vec<Cell>, Check)> {
-    let trio = Trio::start(&[]).await?;
     let leader = trio.leader().await?;
     let channel = trio.connect(leader).await?;
     let from = revision(&channel).await?;
@@ -70,7 +73,7 @@ pub async fn measure_shapes(
                 fill(&channel, missing, shape).await?;
                 keys = shape.ring();
             }
-            let run = run(&trio, leader, shape, options).await?;
+            let run = run(trio, leader, shape, options).await?;
             acked += run.puts;
             keys = keys.max(run.puts.min(shape.ring()));
             cell.runs.push(run.figures);
@@ -89,7 +92,6 @@ pub async fn measure_shapes(
         keys_found: rpc::count(&channel).await?.count as u64,
     };
     ensure!(trio.leader().await? == leader, "the leader changed");
-    trio.end().await?;
     Ok((cells, check))
 }
 

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, anyhow, ensure};
+use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::etcd;
 use tabraft_browser_tests::wait::eventually;
 use tonic::transport::{Channel, Endpoint};
@@ -15,10 +16,23 @@ const MEMBERS: usize = 3;
 pub struct Trio(etcd::Trio);
 
 impl Trio {
-    pub async fn start(flags: &[&str]) -> Result<Self> {
-        let trio = Self(etcd::Trio::of(MEMBERS, flags).await?);
-        trio.leader().await?;
-        Ok(trio)
+    /// Runs `body` with three new members. If anything fails, their logs are kept, and the error quotes them.
+    pub async fn with<T>(
+        flags: &[&str],
+        body: impl AsyncFnOnce(&mut Self) -> Result<T>,
+    ) -> Result<T> {
+        let results = workspace().join("target/bench");
+        std::fs::create_dir_all(&results)?;
+        let logs = tempfile::TempDir::with_prefix_in("etcd-logs-", results)?;
+        let outcome = async {
+            let mut trio = Self(etcd::Trio::logging_to(logs.path(), MEMBERS, flags).await?);
+            trio.leader().await?;
+            let measured = body(&mut trio).await?;
+            trio.0.end().await?;
+            anyhow::Ok(measured)
+        }
+        .await;
+        outcome.map_err(|error| anyhow!("{error:#}{}", etcd::quote_logs(&logs.keep())))
     }
 
     /// Starts a member again with its data.
@@ -33,10 +47,6 @@ impl Trio {
 
     pub fn freeze(&self, at: usize, is_frozen: bool) -> Result<()> {
         self.0.freeze(at, is_frozen)
-    }
-
-    pub async fn end(self) -> Result<()> {
-        self.0.end().await
     }
 
     pub async fn connect(&self, at: usize) -> Result<Channel> {

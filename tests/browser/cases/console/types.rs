@@ -19,7 +19,7 @@ const PAGES: [(&str, &str); 5] = [
 ];
 
 pub async fn types_of_scripts(case: &Case) -> Result<()> {
-    let etcd = Trio::of(1, &["--cors=*"]).await?;
+    let etcd = Trio::of(case, 1, &["--cors=*"]).await?;
     etcd.healthy().await?;
     let script = concat!(include_str!("types.js"), "return usePage(...args)");
     let (mut missing, mut seen) = (Vec::<String>::new(), Vec::<String>::new());

@@ -10,7 +10,7 @@ use crate::views::page_states::whole;
 /// Covers an etcd cluster under load, one without its leader, and one that can't be reached. Also covers a
 /// cluster of tabs before and after its data is copied to etcd.
 pub async fn etcd_pages(case: &Case) -> Result<()> {
-    let mut trio = Trio::start(&["--cors=*"]).await?;
+    let mut trio = Trio::start(case, &["--cors=*"]).await?;
     let leader = trio.healthy().await?;
     let tab = open(case, &trio.urls()).await?;
     let fill = "for (let n = 0; n < 40; n++) await tabraft.put(`fruit/${n}`, `a value ${n}`);\

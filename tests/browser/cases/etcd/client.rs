@@ -28,7 +28,7 @@ pub async fn leave(case: &Case, tabs: &[&Tab]) -> Result<()> {
 /// Reads, writes and the status work as in a cluster of tabs. `etcdctl` can read what the page wrote, and the
 /// other way round. Calls that only work with tabs say so.
 pub async fn etcd_client(case: &Case) -> Result<()> {
-    let trio = Trio::start(&["--cors=*"]).await?;
+    let trio = Trio::start(case, &["--cors=*"]).await?;
     trio.healthy().await?;
     let tab = open(case, &trio.urls()).await?;
 
@@ -212,7 +212,7 @@ async fn on_the_page(tab: &Tab, trio: &Trio) -> Result<()> {
 /// The leader is killed with SIGKILL under load and started again, and then the next leader. Operations
 /// continue. The page's check and a check with the complete history both find them linearizable.
 pub async fn etcd_member_killed(case: &Case) -> Result<()> {
-    let mut trio = Trio::start(&["--cors=*"]).await?;
+    let mut trio = Trio::start(case, &["--cors=*"]).await?;
     let first = trio.healthy().await?;
     let tab = open(case, &trio.urls()).await?;
     let operations = Operations::start(&tab, "load", 3).await?;
@@ -320,7 +320,7 @@ async fn goes_on(operations: &Operations, more: u64) -> Result<()> {
 /// uses them again when a token has become invalid.
 pub async fn etcd_sign_in(case: &Case) -> Result<()> {
     const SECRET: &str = "correct-horse";
-    let mut trio = Trio::start(&["--cors=*"]).await?;
+    let mut trio = Trio::start(case, &["--cors=*"]).await?;
     trio.healthy().await?;
     trio.ctl(&["user", "add", &format!("root:{SECRET}")])
         .await?;

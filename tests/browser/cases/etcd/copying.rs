@@ -35,7 +35,7 @@ async fn moved(tab: &Tab, call: &str, options: Value) -> Result<Value> {
 /// same, and `etcdctl` counts the same number.
 pub async fn etcd_there_and_back(case: &Case) -> Result<()> {
     let pairs = number_from("MOVED", PAIRS)?;
-    let trio = Trio::start(&["--cors=*"]).await?;
+    let trio = Trio::start(case, &["--cors=*"]).await?;
     trio.healthy().await?;
     let tab = case.open("here", "&nodes=3&host=auto").await?;
     tab.healthy(3).await?;
@@ -99,7 +99,7 @@ pub async fn etcd_there_and_back(case: &Case) -> Result<()> {
 /// Runs the same load on tabs and on etcd with a verdict for each, both from the console and on the page.
 /// Also copies a pair with the page's form.
 pub async fn etcd_beside_tabs(case: &Case) -> Result<()> {
-    let trio = Trio::start(&["--cors=*"]).await?;
+    let trio = Trio::start(case, &["--cors=*"]).await?;
     trio.healthy().await?;
     let tab = case.open_healthy(3, "").await?;
     let options = json!({ "endpoints": trio.urls(), "ops": 400, "inFlight": 8 });
@@ -151,7 +151,7 @@ pub async fn etcd_beside_tabs(case: &Case) -> Result<()> {
 /// doesn't stop it.
 pub async fn etcd_export_killed(case: &Case) -> Result<()> {
     const SOME: u64 = 10_000;
-    let mut trio = Trio::start(&["--cors=*"]).await?;
+    let mut trio = Trio::start(case, &["--cors=*"]).await?;
     let leader = trio.healthy().await?;
     let host = case.open_healthy(3, "").await?;
     furnish(&host, SOME).await?;
@@ -206,7 +206,7 @@ pub async fn etcd_export_killed(case: &Case) -> Result<()> {
 
 /// If something can't be copied, the error names it, and nothing is written. This holds in both directions.
 pub async fn etcd_nothing_half_done(case: &Case) -> Result<()> {
-    let trio = Trio::of(1, &["--cors=*"]).await?;
+    let trio = Trio::of(case, 1, &["--cors=*"]).await?;
     trio.healthy().await?;
     let tab = case.open("main", "&nodes=1&host=auto").await?;
     let fill = "await Promise.all(Array.from({ length: 300 }, (_, n) =>\
@@ -265,7 +265,7 @@ pub async fn etcd_nothing_half_done(case: &Case) -> Result<()> {
 pub async fn etcd_large_values(case: &Case) -> Result<()> {
     const SMALL: u64 = 60;
     const LARGE: u64 = 28;
-    let trio = Trio::of(1, &["--cors=*", "--max-request-bytes=2000000"]).await?;
+    let trio = Trio::of(case, 1, &["--cors=*", "--max-request-bytes=2000000"]).await?;
     trio.healthy().await?;
     for n in 0..SMALL {
         trio.put_bytes(format!("p/a{n:02}").as_bytes(), b"small")

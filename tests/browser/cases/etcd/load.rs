@@ -16,7 +16,7 @@ async fn acknowledged(tab: &Tab) -> Result<u64> {
 /// stopped. One that was started from the console has the requested mix of operations. The page also measures
 /// etcd's speed.
 pub async fn etcd_load(case: &Case) -> Result<()> {
-    let mut trio = Trio::start(&["--cors=*"]).await?;
+    let mut trio = Trio::start(case, &["--cors=*"]).await?;
     let leader = trio.healthy().await?;
     let tab = open(case, &trio.urls()).await?;
     tab.choose("load-rate", "50").await?;

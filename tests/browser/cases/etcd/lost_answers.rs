@@ -90,7 +90,7 @@ impl Middleman {
 /// linearizability check allows both outcomes. A read is repeated. When pairs are copied, each is still
 /// written only once.
 pub async fn etcd_answers_lost(case: &Case) -> Result<()> {
-    let trio = Trio::of(1, &["--cors=*"]).await?;
+    let trio = Trio::of(case, 1, &["--cors=*"]).await?;
     trio.healthy().await?;
     let middle = Middleman::start(&trio.url(0)).await?;
     // Without its views, the page itself reads nothing.
@@ -165,7 +165,7 @@ pub async fn etcd_answers_lost(case: &Case) -> Result<()> {
 
 /// The page can't read etcd's log, so it says that the outcome of the form's write is unknown.
 pub async fn etcd_outcome_is_unknown(case: &Case) -> Result<()> {
-    let trio = Trio::of(1, &["--cors=*"]).await?;
+    let trio = Trio::of(case, 1, &["--cors=*"]).await?;
     trio.healthy().await?;
     let middle = Middleman::start(&trio.url(0)).await?;
     let tab = open(case, &middle.url).await?;

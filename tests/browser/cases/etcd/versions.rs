@@ -256,7 +256,7 @@ pub async fn etcd_learners(case: &Case) -> Result<()> {
 /// Browsers open at most six connections to a server, for all tabs together. All watches in all tabs share
 /// one of them. When the page that follows the changes is closed, another page takes over.
 pub async fn etcd_many_watches(case: &Case) -> Result<()> {
-    let trio = Trio::of(1, &["--cors=*"]).await?;
+    let trio = Trio::of(case, 1, &["--cors=*"]).await?;
     trio.healthy().await?;
     const BEGUN: &str = "grpc_server_started_total{grpc_method=\"Watch\",\
                          grpc_service=\"etcdserverpb.Watch\",grpc_type=\"bidi_stream\"}";
@@ -307,7 +307,7 @@ pub async fn etcd_many_watches(case: &Case) -> Result<()> {
 /// A user who may read only some keys still gets changes. etcd refuses a watch of all keys, but its answer
 /// looks like a success.
 pub async fn etcd_watch_of_some_keys(case: &Case) -> Result<()> {
-    let trio = Trio::of(1, &["--cors=*"]).await?;
+    let trio = Trio::of(case, 1, &["--cors=*"]).await?;
     trio.healthy().await?;
     for arguments in [
         "user add root:secret",

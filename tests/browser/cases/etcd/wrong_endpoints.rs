@@ -63,10 +63,10 @@ async fn refused(case: &Case, endpoints: &str) -> Result<(ApiError, String)> {
 }
 
 pub async fn etcd_wrong_endpoints(case: &Case) -> Result<()> {
-    let with = Trio::of(1, &["--cors=*"]).await?;
-    let other = Trio::of(1, &["--cors=*"]).await?;
+    let with = Trio::of(case, 1, &["--cors=*"]).await?;
+    let other = Trio::of(case, 1, &["--cors=*"]).await?;
     // By default, etcd accepts requests from all pages.
-    let without = Trio::of(1, &["--cors=http://elsewhere.example:80"]).await?;
+    let without = Trio::of(case, 1, &["--cors=http://elsewhere.example:80"]).await?;
     for trio in [&with, &other, &without] {
         trio.healthy().await?;
     }
