@@ -188,7 +188,7 @@ animation: setup-browsers build ## Make the README's animation and the manual's 
 	@$(BROWSER_TESTS) -- chromium/animation chromium/pictures_
 
 .PHONY: nemesis
-nemesis: setup-browsers build ## Crash nodes and cut links in a browser for an hour, then check linearizability (NEMESIS_SECONDS, NEMESIS_SEED)
+nemesis: setup-browsers build ## Inject random faults in a browser for an hour, then check linearizability (NEMESIS_SECONDS, NEMESIS_SEED)
 	@NEMESIS_SECONDS=$${NEMESIS_SECONDS:-3600} CASE_SECONDS=$$(( $${NEMESIS_SECONDS:-3600} + 900 )) \
 	  $(BROWSER_TESTS) -- nemesis
 
