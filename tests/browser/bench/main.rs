@@ -1,5 +1,6 @@
 //! Compares tabraft with the limit of the browser, with etcd, and with what a page would do without it, in one
-//! run on one machine: `make bench`. `docs/speed.md` explains the figures.
+//! run on one machine: `make bench`. `docs/speed.md` explains the figures, and `README.md` in this folder the parts
+//! and the variables.
 //!
 //! - [`tabraft`], [`limit`], [`etcd`], [`databases`]: the same load for each of them
 //! - [`turns`]: runs the first three in turns; [`builds`]: does that with several builds of tabraft
