@@ -60,6 +60,7 @@ pub struct Death {
     /// Whether the run has caused it, and whether it has also wiped the disks.
     pub planned: bool,
     pub wiped: bool,
+    /// The downtime, if it is known.
     pub wait_ms: Option<u64>,
 }
 
@@ -69,6 +70,7 @@ pub struct Snapshot {
     pub node: u64,
     pub lane: usize,
     pub index: u64,
+    /// The number of crashes before this snapshot was taken.
     pub after_deaths: usize,
 }
 
@@ -178,18 +180,25 @@ impl Deaths {
     }
 }
 
-/// What the board shows, and scripts get.
+/// What the board shows, and scripts get. Scripts see the names in camel case, such as `medianWaitMs`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Figures {
+    /// The number of crashes that was asked for.
     pub target: usize,
+    /// The nodes' ids.
     pub nodes: Vec<u64>,
+    /// One for each crash. Shutting a node down, or moving it to another tab, doesn't count.
     pub deaths: Vec<Death>,
     pub snapshots: Vec<Snapshot>,
+    /// The common beginning of the keys that this run has written.
     pub prefix: String,
+    /// How many writes were acknowledged, and how many of them have been read back.
     pub acknowledged: u64,
     pub checked: u64,
+    /// The keys of the acknowledged writes that are gone or have another value.
     pub missing: Vec<String>,
+    /// The median and the longest of the known downtimes.
     pub median_wait_ms: Option<u64>,
     pub longest_wait_ms: Option<u64>,
 }
