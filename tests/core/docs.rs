@@ -126,6 +126,7 @@ fn documents() -> Vec<PathBuf> {
         "README.md",
         "ARCHITECTURE.md",
         "CHANGELOG.md",
+        "web/simulation/src/story/README.md",
         "web/ui/README.md",
         "web/view-model/README.md",
     ];

@@ -1,4 +1,4 @@
-//! The moves of a story, and how they are written. `docs/story.md` lists them.
+//! The moves of a story, and how they are written. The `README.md` in this folder lists them.
 
 use std::str::FromStr;
 

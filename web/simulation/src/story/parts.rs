@@ -1,4 +1,4 @@
-//! What a step makes visible. `docs/story.md` says what each part shows.
+//! What a step makes visible. The `README.md` in this folder says what each part shows.
 
 use model::lessons::story::Item;
 

@@ -12,10 +12,10 @@ use model::lessons::story::{Story, parse};
 
 const BOOK: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../www/story.txt");
 
-/// Also the manual's example.
+/// Also the example in `README.md`.
 fn stories() -> Vec<Story> {
-    let manual = include_str!("../../../../docs/story.md");
-    let example = manual
+    let readme = include_str!("README.md");
+    let example = readme
         .split("```")
         .nth(1)
         .unwrap()
