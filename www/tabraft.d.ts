@@ -275,12 +275,14 @@ declare namespace Tabraft {
   type Copied = { pairs: number; bytes: number; digest: string; written: number };
 
   type Experiments = {
-    /** All experiments, as the page lists them. */
+    /** All experiments, as the page lists them. `link` opens one in a new cluster, and `lesson` opens it in the course. */
     list(): Listed[];
     /** One experiment as it was written, to read or to copy. */
     of(id: string): Experiment | undefined;
     /** Adds an experiment, or replaces the one with the same id. */
     add(experiment: Experiment): void;
+    // By default, the page performs all steps. If `byItself` is false, it waits for a person. `tell` is called to report progress.
+    // With `paced`, the experiment waits for `next()` after each step, and before each action of the page.
     /** Ends the running experiment, runs this one and returns its outcome. Rejects with `Moved` if another tab takes over, and with the code `STOPPED` if it is ended. */
     run(id: string, byItself?: boolean | Options, tell?: Tell, paced?: boolean): Promise<Finding[]>;
     /** What keeps an experiment from starting, or nothing. Waits up to `patienceMs` for it to go away. */
@@ -326,6 +328,7 @@ declare namespace Tabraft {
   /** `isStopped` throws if another tab has taken the run over. */
   type Stoppable = How & { options: Options; isStopped(): boolean };
   type Finding = { theory: string; seen: string; holds: boolean; figures?: Record<string, any> };
+  /** `step` counts from 0. While the step runs, `more` names the controls to highlight (its `at`). When it is done, `more` is its explanation (its `why`). */
   type Tell = (step: number, state: "now" | "done", sentence: string, more?: string, details?: Details) => void;
   type Details = {
     /** Why the run went back. */
