@@ -1,5 +1,5 @@
-// The types of `window.tabraft` and `window.tabraftExperiments`. docs/console.md says how to use this file, and has the
-// defaults, limits and error codes. Calls marked with ° fail with `UNSUPPORTED` on a page of etcd.
+// The types of `window.tabraft` and `window.tabraftExperiments`. docs/console.md says how to use this file, and lists
+// the error codes. Calls marked with ° fail with `UNSUPPORTED` on a page of etcd.
 
 declare var tabraft: Tabraft.Api;
 declare var tabraftExperiments: Tabraft.Experiments;
@@ -11,17 +11,17 @@ declare namespace Tabraft {
 
     /** Writes a key. The result says where in the log it was committed and applied. */
     put(key: string, value: Value, options?: Call): Promise<Written>;
-    /** Reads a key; `null` if it doesn't exist. */
+    /** Reads a key; `null` if it doesn't exist. The value is a string if it is valid UTF-8, and otherwise a `Uint8Array`. */
     get(key: string, options?: Read): Promise<Value | null>;
     /** Deletes a key. */
     delete(key: string, options?: Call): Promise<Written & { existed: boolean }>;
     /** Writes `value` if the key has the value `expected`; `null` means that the key must not exist. */
     cas(key: string, expected: Value | null, value: Value, options?: Call): Promise<Written & { swapped: boolean }>;
-    /** The pairs under a prefix, sorted by key. Without a prefix: all pairs. */
+    /** The pairs under a prefix, sorted by key. Without a prefix: all pairs. `limit` is 1,000 by default, and at most 100,000. */
     scan(prefix?: string, options?: Read & { limit?: number }): Promise<[Value, Value][]>;
     /** Calls `changed` when data may have changed; several changes may share a call. The result ends the watch. */
     watch(changed: () => void): Promise<() => void>;
-    /** ° Counts this tab's requests. */
+    /** ° Counts this tab's requests, such as those that await an answer (`underWay`) and those that were sent again (`repeated`). */
     traffic(): Promise<{ underWay: number; waiting: number; repeated: number; sessions: number }>;
     /** Signs in to an etcd that has authentication on. */
     signIn(name: string, password: string): Promise<void>;
@@ -32,31 +32,43 @@ declare namespace Tabraft {
     stop(id: number): Promise<void>;
     /** ° Ends the node's worker at once. With `wipe`, its disk is gone before any tab can restart it. */
     crash(id: number, options?: { wipe?: boolean }): Promise<void>;
-    /** ° Makes a node stop reacting, for `ms` milliseconds or until you resume it. */
+    /** ° Makes a node stop reacting, for `ms` milliseconds (at most a day) or until you resume it. */
     pause(id: number, ms?: number): Promise<void>;
     /** ° Ends a pause. */
     resume(id: number): Promise<void>;
     /** ° Moves a node to a new tab. */
     openTab(id: number): Promise<void>;
-    /** ° Ends the tab that hosts a node. Resolves when the node no longer runs. */
+    /**
+     * ° Crashes all nodes in the tab that runs this node. Fails with `NOT_RUNNING` if no tab is known to run the node, and with `TIMEOUT` if the node
+     * still runs there after 5 seconds.
+     */
     closeTab(id: number): Promise<void>;
     /** ° Cuts all links between groups, such as `[[1], [2, 3]]`. A node in no group is cut off from all others. */
     partition(groups: number[][]): Promise<void>;
-    /** ° Sets one direction of a link. What you leave out is 0; without `fault` the link works again. */
+    /**
+     * ° Sets the fault of one direction of a link. What you leave out is 0, and without `fault` the link works again. `delayMs` is at most 60,000. If
+     * two tabs change different links at the same time, both changes take effect.
+     */
     link(from: number, to: number, fault?: Partial<LinkFault>): Promise<void>;
-    /** ° The faulty links. */
+    /** ° The faulty links. Link faults aren't stored, so they end when the cluster's last tab closes. */
     links(): Promise<{ from: number; to: number; fault: LinkFault }[]>;
     /** ° Makes all links work. */
     heal(): Promise<void>;
-    /** ° Makes a running node's disk slow or full, or fails its next `failNext` writes. Without `fault` it works again. */
+    /** ° Makes a running node's disk slow (`delayMs`, at most 60,000) or full, or fails its next `failNext` writes. Without `fault` it works again. */
     disk(id: number, fault?: Partial<DiskFault>): Promise<void>;
-    /** ° Reads the newest WAL records of a node and its snapshots, whether it runs or not. This changes nothing. */
+    /**
+     * ° Reads the newest WAL records of a node and its snapshots, whether it runs or not. This changes nothing, but calling it in a loop slows the
+     * node's writes. In a room, it works only on the device that runs the node.
+     */
     readDisk(id: number | "archive", options?: DiskQuery): Promise<DiskPage>;
     /** ° Flips one bit in a node's database (`wal` and `last` by default). The node notices when it next reads its disk. */
     corrupt(id: number | "archive", options?: { what?: "wal" | "snapshot"; where?: "last" | "middle" }): Promise<void>;
-    /** ° Deletes the data of a node that isn't running, or of the archive. */
+    /**
+     * ° Deletes the data of a node that isn't running, or of the archive. A wiped member must be removed or replaced. A node that was already removed
+     * disappears from the list of nodes.
+     */
     wipe(id: number | "archive"): Promise<void>;
-    /** ° Changes settings in all tabs while the cluster runs. */
+    /** ° Changes settings in all tabs while the cluster runs. If two tabs change different settings at the same time, both changes take effect. */
     configure(settings: Partial<LiveSettings>): Promise<void>;
 
     /** ° Starts a new node in this tab and makes it a voter once it has caught up, or a learner. Returns its id. */
@@ -70,11 +82,14 @@ declare namespace Tabraft {
     replace(id: number, options?: Timed): Promise<number>;
     /** ° Makes a voter the leader. */
     transferLeader(id: number, options?: Timed): Promise<void>;
-    /** ° Takes a snapshot on this node's disk. */
+    /** ° Takes a snapshot on this node's disk. Fails with `DAMAGED` if the node already has a damaged snapshot at the same log index. */
     snapshot(id: number, options?: Timed): Promise<{ index: number }>;
     /** ° The state as a file: with every acknowledged write, as a majority confirms, or that of `node`, even if stopped. */
     exportSnapshot(options?: Timed & { node?: number }): Promise<NamedBlob>;
-    /** ° Makes a new cluster from such a file. Open it at `url`. This cluster stays as it is. */
+    /**
+     * ° Makes a new cluster from such a file. Open it at `url`. This cluster stays as it is. `nodes` is 1 to 9, and by default the number that this
+     * tab's URL asks for. By default, the new cluster gets an `archive` if this one has one.
+     */
     restore(file: Blob, options: { cluster: string; nodes?: number; archive?: boolean }): Promise<Restored>;
     /** ° If half of the voters or more have lost their data, replaces all nodes by new ones with the newest data that is left, and reloads the tabs. Uncommitted and discarded writes can return. */
     continueWithRest(): Promise<{ from: number | null; keys: number; nodes: number[] }>;
@@ -102,11 +117,14 @@ declare namespace Tabraft {
 
     /** Runs a mix of operations and returns its figures. */
     load(options?: LoadOptions): Promise<LoadFigures>;
-    /** The figures of the running load, or of the last one. */
+    /** The figures of the running load, or of the last one. `null` if none has run. */
     loadFigures(): Promise<LoadFigures | null>;
     /** Ends the load once its open operations are answered. */
     stopLoad(): Promise<void>;
-    /** Measures this cluster and, for comparison, the browser's channels and IndexedDB alone. */
+    /**
+     * Runs a speed test. `op` is `put` by default. Unless `floor` is `false`, it also measures the baseline: the time that the browser needs for
+     * messages and IndexedDB transactions without Raft.
+     */
     bench(options?: Ops & { op?: "put" | "get"; floor?: boolean }): Promise<Speed & { floor?: Floor; plain?: Rate }>;
     /** ° Repeats a fault under writes, as docs/measure.md describes. */
     measure(options?: Partial<Failure> & { trials?: number; signal?: AbortSignal }): Promise<Measurement>;
@@ -117,7 +135,10 @@ declare namespace Tabraft {
     /** ° Puts the same load on the tabs and then on etcd, and checks both for linearizability. */
     beside(options: Etcd & Ops): Promise<{ tabs: CheckedSpeed; etcd: CheckedSpeed }>;
 
-    /** Whether what this tab did is linearizable, and if not, the `reason`. */
+    /**
+     * Whether this tab's operations are linearizable, and if not, the `reason`. `leftOut` counts the operations that the checker can't judge. It checks
+     * for at most `timeoutMs`, which is 5,000 by default.
+     */
     check(options?: Timed): Promise<{ linearizable: boolean; ops: number; leftOut: number; reason?: string }>;
     /** This tab's operations. */
     history(): Promise<{ clockErrorMs: number; operations: Operation[] }>;
@@ -133,7 +154,7 @@ declare namespace Tabraft {
     shareLink(options?: { experiment?: string }): Promise<string>;
     /** Lists what tabraft keeps in this browser, and deletes nothing. */
     reset(options?: { confirm?: false }): Promise<Stored & { bytes: number | null; otherTabs: number }>;
-    /** Ends the nodes in all tabs and deletes everything. */
+    /** Ends the nodes in all tabs and deletes everything. `left` lists what couldn't be deleted. */
     reset(options: { confirm: true }): Promise<Stored & { left: { name: string; reason: string }[] }>;
   };
 
@@ -143,9 +164,23 @@ declare namespace Tabraft {
   type ApiError = Error & { code: string; node?: number };
   type Value = string | Uint8Array;
   type NamedBlob = Blob & { name: string };
-  type Timed = { timeoutMs?: number };
-  type Call = Timed & { node?: number };
-  type Read = Call & { consistency?: "linearizable" | "stale"; bytes?: boolean };
+  type Timed = {
+    /**
+     * How long the call may take, not counting the time in which the tab was frozen. The default is 5,000 for reads and writes, and 15,000 for calls
+     * that concern members and snapshots.
+     */
+    timeoutMs?: number;
+  };
+  type Call = Timed & {
+    /** The node that gets the request, by default the leader. A follower forwards writes to the leader, except under the paper's rules. */
+    node?: number;
+  };
+  type Read = Call & {
+    /** With `stale`, the node answers from the data that it has applied, without contacting other nodes. */
+    consistency?: "linearizable" | "stale";
+    /** Returns a `Uint8Array` even for valid UTF-8. */
+    bytes?: boolean;
+  };
   type Written = { index: number; term: number };
   type LinkFault = { delayMs: number; jitterMs: number; lossPct: number; duplicatePct: number };
   type Failure = { who: "leader" | "follower"; fault: "none" | "crash" | "stop" | "pause" | "cut" | "deaf" | "link" | "slow-disk" | "hung-disk"; delayMs: number };
@@ -164,7 +199,10 @@ declare namespace Tabraft {
     acknowledged: number; failed: number; checked: number; missing: string[];
   };
   type DiskFault = { delayMs: number; full: boolean; failNext: number };
-  /** The last `limit` records (32, at most 256) below the number `before`, with their last 16 entries up to `toIndex`. */
+  /**
+   * Asks for the last `limit` records (32 by default, at most 256) below the sequence number `before`, with their last 16 entries up to `toIndex`.
+   * The result has fewer records if their total size reaches 8 MiB.
+   */
   type DiskQuery = { before?: number; limit?: number; toIndex?: number; skipPairs?: number };
   /** Oldest first. `older` and `newer` count the other records. `damage` says why the node has refused to start. */
   type DiskPage = {
@@ -202,27 +240,120 @@ declare namespace Tabraft {
     engine: "tabs" | "etcd" | "sim"; host: string; cluster: string; nodes: number; archive: boolean; durability: "strict" | "relaxed";
   };
 
+  /** `leader` is 0 if the cluster has no leader. */
   type Status = { cluster: string; quorum: number; leader: number; term: number; nodes: NodeStatus[] };
+  /** With etcd, many of these fields are empty. */
   type NodeStatus = {
-    id: number; here: boolean; tab: string;
-    state: "running" | "paused" | "stopped" | "failed"; problem: string; problemCode: string;
-    role: "leader" | "follower" | "candidate" | "precandidate" | "learner"; term: number; vote: number; leader: number;
-    firstIndex: number; lastIndex: number; commit: number; applied: number; terms: [number, number][];
-    snapshotIndex: number; snapshotTerm: number; walRecords: number; walBytes: number; epoch: number;
-    keys: number; digest: string; member: boolean | string; voters: number[]; learners: number[];
-    outgoing: number[]; removed: boolean; onDevice: boolean;
+    id: number;
+    /** Whether the node runs in this tab. */
+    here: boolean;
+    /** The name of the tab that runs the node. */
+    tab: string;
+    /** Whether `tab` names a device in a room instead of a tab. */
+    onDevice: boolean;
+    state: "running" | "paused" | "stopped" | "failed";
+    /** Why the node failed, or what it is waiting for. */
+    problem: string;
+    /** The error code for `problem`, or the empty string. */
+    problemCode: string;
+    role: "leader" | "follower" | "candidate" | "precandidate" | "learner";
+    term: number;
+    /** The node that it voted for in this term, or 0. */
+    vote: number;
+    /** The leader that it follows, or 0. */
+    leader: number;
+    /** The index of the first entry in its log. */
+    firstIndex: number;
+    /** The index of the last entry in its log. */
+    lastIndex: number;
+    /** The last index that it knows to be committed. */
+    commit: number;
+    /** The last index that it has applied. */
+    applied: number;
+    /** Where each of the newest 32 terms begins in its log, as `[index, term]`. */
+    terms: [number, number][];
+    /** The index of the snapshot on its disk. */
+    snapshotIndex: number;
+    /** The term of the snapshot on its disk. */
+    snapshotTerm: number;
+    /** The number of records in its WAL, including a disk write that is still in progress. */
+    walRecords: number;
+    /** The size of its WAL, including a disk write that is still in progress. */
+    walBytes: number;
+    /** How often a worker has opened its database. This is a fencing token: only the newest worker can write. */
+    epoch: number;
+    /** The number of keys. */
+    keys: number;
+    /** A hash of its data. Nodes with the same `applied` must have the same digest. */
+    digest: string;
+    /** Whether it belongs to the cluster. With etcd, this is the id that etcd uses for it. */
+    member: boolean | string;
+    /** The voters that it knows. */
+    voters: number[];
+    /** The learners that it knows. */
+    learners: number[];
+    /** The old voters during a joint configuration, in which decisions need majorities of both the old and the new voters. Otherwise empty. */
+    outgoing: number[];
+    /** Whether it was removed from the cluster. */
+    removed: boolean;
+    /** On the leader, each member's `matchIndex` and `nextIndex`, as the Raft paper calls them. */
     progress: { id: number; match: number; next: number }[];
-    name?: string; endpoint?: string; version?: string; revision?: number; dbBytes?: number;
+    /** Only with etcd. */
+    name?: string;
+    /** Only with etcd. */
+    endpoint?: string;
+    /** Only with etcd. */
+    version?: string;
+    /** Only with etcd. */
+    revision?: number;
+    /** Only with etcd. */
+    dbBytes?: number;
   };
-  /** Only an event with the code `recovered` has `readMs` and `replayMs`. Only `disk` and `disk-full` have `fault`, and only the kind `problem` has `problemCode`. */
   type Event = {
-    seq: number; atMs: number; node: number; code: string; text: string; term: number; readMs?: number; replayMs?: number; problemCode?: string;
-    kind: "role" | "host" | "recovered" | "disk" | "link" | "snapshot" | "conf" | "problem" | "page"; fault?: DiskFault;
+    /** A sequence number, for the option `since`. */
+    seq: number;
+    atMs: number;
+    /** 0 if the event belongs to the page itself. */
+    node: number;
+    /** What happened. Scripts should compare this field. */
+    code: EventCode;
+    /** A sentence for people. It may change between versions. */
+    text: string;
+    term: number;
+    /** A group of events. `conf` means a membership change. */
+    kind: "role" | "host" | "recovered" | "disk" | "link" | "snapshot" | "conf" | "problem" | "page";
+    /** Only with the code `recovered`. */
+    readMs?: number;
+    /** Only with the code `recovered`. */
+    replayMs?: number;
+    /** Only with the codes `disk` and `disk-full`. */
+    fault?: DiskFault;
+    /** An error code. Only events of the kind `problem` have it. */
+    problemCode?: string;
   };
+  type EventCode =
+    | "role" | "stepped-down" | "leader-ended" | "salvaged" | "not-salvaged" | "crashed" | "failed" | "restarted" | "overslept" | "revived"
+    | "not-revived" | "not-stopped" | "recovered" | "snapshot-taken" | "snapshot-installed" | "members" | "removed" | "disk" | "disk-full"
+    | "wiped" | "corrupted" | "links" | "configured" | "endpoint" | "problem" | "tab-closed" | "tab-reloaded" | "paused" | "resumed"
+    | "stopped" | "handed-over" | "archive" | "restored" | "counter-stopped";
   type WriteStep = { node: number; step: string; atMs: number };
-  /** Only writes have a `key`. Puts and swaps have a `value`: after 120 characters, `…` stands for the rest. */
   type Entry = {
-    node: number; kind: string; term: number; bytes: number; text: string; key?: string; steps: WriteStep[]; earlier: string[];
+    node: number; term: number; bytes: number; steps: WriteStep[]; earlier: string[];
+    /**
+     * - `put`, `delete`, `cas`: a write.
+     * - `session`: opens a client's session, or cancels a write from the page's form. It changes no data.
+     * - `empty`: the no-op with which each new leader begins its term.
+     * - `membership`: a membership change.
+     * - `unknown`: an entry that this build can't read.
+     * - `compacted`: a snapshot has replaced this part of the log.
+     * - `none`: the log doesn't reach this index.
+     */
+    kind: string;
+    /** Describes the entry in words. */
+    text: string;
+    /** Only writes have a key. */
+    key?: string;
+    /** Only `put` and `cas` have a value. After 120 characters, `…` stands for the rest. */
     value?: string;
     /** Whether earlier entries show that this write has no effect: it is a retry, or its client had given up. */
     ignored: boolean;
@@ -255,18 +386,42 @@ declare namespace Tabraft {
   };
 
   type LoadOptions = {
-    rate?: number; inFlight?: number; keys?: number; valueBytes?: number; seconds?: number;
+    /** Operations per second, at most 100,000. By default, the load runs as fast as possible. */
+    rate?: number;
+    /** Operations at the same time: 64 by default, and at most 1,024. */
+    inFlight?: number;
+    /** The number of different keys: 100 by default, and at most 100,000. */
+    keys?: number;
+    /** The size of each value: 256 by default, and at most 1 MiB. All values in flight together can have at most 64 MiB. */
+    valueBytes?: number;
+    /** How long the load runs: 10 by default, and at most 86,400. */
+    seconds?: number;
+    /** Percentages that add up to 100. `stale` is a stale read. The default is `{put: 100}`. */
     mix?: { put?: number; get?: number; stale?: number; cas?: number; delete?: number };
   };
   type LoadRate = { perSecond: number; p50Ms: number; p99Ms: number };
   type LoadFigures = LoadRate & {
     running: boolean; wanted: number | null; seconds: number; acknowledged: number; lately: LoadRate; inFlight: number;
-    errors: Record<string, number>; unknown: number;
+    /** Counts the failed operations by error code. */
+    errors: Record<string, number>;
+    /** Counts the writes that may or may not have taken effect. */
+    unknown: number;
   };
-  type Ops = { ops?: number; inFlight?: number; valueBytes?: number };
+  type Ops = {
+    /** The number of operations. For `bench`, it is 10,000 by default, and at most 10,000,000. */
+    ops?: number;
+    /** Operations at the same time. For `bench`, it is 64 by default, and at most 4,096. */
+    inFlight?: number;
+    /** The size of each value. For `bench`, it is 256 by default, and at most 1 MiB. */
+    valueBytes?: number;
+  };
   type Rate = { opsPerSecond: number; p50Ms: number; p99Ms: number };
   /** `disturbedBy` lists what else happened during the speed test, and may have changed its figures. */
   type Speed = Rate & { ops: number; seconds: number; disturbedBy: Disturbance[] };
+  /**
+   * An activity in any tab of the cluster, or with etcd only in this tab. `key-deletion` is the button that deletes the keys of loads and speed
+   * tests. `suspension` means that the browser was suspended for more than 2 s. Single calls such as `put` or `crash` aren't listed.
+   */
   type Disturbance = "load" | "speed-test" | "key-deletion" | "keep-writing" | "experiment" | "measurement" | "suspension";
   type CheckedSpeed = Speed & { linearizable: boolean; judged: number };
   type Floor = { roundTripMs: number; workerRoundTripMs: number; transactionMs: number };

@@ -92,7 +92,7 @@ const found = { wrong: new Set(), seen: new Set() };
 function parse(text) {
   /** @param {string} type */
   const names = (type) => type.match(/"[^"]*"|=>|[\w#]+/g) ?? [];
-  text = text.replace(/\/\/.*|\/\*.*\*\//g, "").replace(/\(\((.*?)\) =>/g, "=> (");
+  text = text.replace(/\/\/.*|\/\*[^]*?\*\//g, "").replace(/\(\((.*?)\) =>/g, "=> (");
   while (/\([^()]*\)/.test(text)) text = text.replace(/(<T>)?\([^()]*\)(:?)/g, (_, _generic, colon) => (colon ? ": =>" : ""));
   // Give each object's type a name, beginning with the innermost.
   for (let object; (object = /\{([^{}=]|=>)*\}/.exec(text)); ) {
