@@ -11,9 +11,13 @@ use super::{DiskError, OWNER};
 use crate::idb::{self, Pending};
 
 pub const HEAD: &str = "head";
+/// `true` while the archive is broken on purpose.
 pub const BROKEN: &str = "broken";
+/// The head at the time when damage was last found in the rows.
 pub const DAMAGED: &str = "damaged";
+/// When all checksums were last found correct, in milliseconds since 1970.
 pub const VERIFIED: &str = "verified";
+/// `[index, term]` of the last log entry. It is valid only if the head names the same index.
 pub const LAST_ENTRY: &str = "lastEntry";
 
 pub fn request(transaction: &TransactionRef<'_>) -> Result<Pending<Owner>, DiskError> {

@@ -80,11 +80,17 @@ pub struct About {
 #[derive(Serialize, Deserialize)]
 struct Image<Node = NodeStatus> {
     about: About,
+    /// Each distinct status that occurred.
     nodes: Vec<Node>,
+    /// Each distinct set of faulty links.
     links: Vec<Vec<FaultyLink>>,
+    /// The state of the cluster for each interval of time.
     samples: Vec<SampleImage>,
+    /// The rate of writes and their latency over time.
     rates: Vec<Rate>,
+    /// The times of failures, flipped bits and snapshots. Starts and crashes are among the points instead.
     marks: Vec<Mark>,
+    /// What the table of keys showed. Each key and each value is stored once.
     readings: ReadingsImage,
     events: Vec<Event>,
 }

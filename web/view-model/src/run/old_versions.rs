@@ -6,12 +6,15 @@ use model::{NodeStatus, Progress, Role, State};
 
 pub const VERSION_2: u8 = 2;
 pub const VERSION_3: u8 = 3;
-/// Version 4 has neither points nor commands.
+/// Version 4 has neither points nor commands. Up to this version, the diagram therefore has no arrows, and the page
+/// infers each node's lane from its statuses.
 pub const VERSION_4: u8 = 4;
-/// Version 5 has [points without turns](super::old_points).
+/// Version 5 has [points without turns](super::old_points). They stay in the order in which they were saved.
 pub const VERSION_5: u8 = 5;
-/// Version 6 has [facts in sentences](super::old_facts).
+/// Version 6 has [facts in sentences](super::old_facts). Up to this version, replays can't say why an election began
+/// or which request a response answers, and the nodes' cards have no previews of their data.
 pub const VERSION_6: u8 = 6;
+/// Up to version 7, only the list of events shows injected disk faults.
 pub const VERSION_7: u8 = 7;
 
 /// Version 2 has neither the tab nor an error code.

@@ -29,7 +29,9 @@ pub struct ClusterRecord {
     /// Whether every founder has its first batch.
     pub complete: bool,
     pub archive: Option<ArchiveRecord>,
-    /// The ids that restores have replaced, oldest first, each with the newest id in its place.
+    /// The ids that restores have replaced, oldest first, each with the newest id in its place. So a
+    /// tab whose `host` parameter names an old node can run the new one. If the old id is no longer
+    /// listed, that tab runs the nodes that no other tab runs.
     pub successors: Vec<(NodeId, NodeId)>,
 }
 
