@@ -8,7 +8,8 @@ use crate::experiments::fault::Failure;
 use crate::experiments::ledger::writes::Writes;
 use crate::experiments::load::latencies::Latencies;
 
-/// So many trials without recovery end a row, unless a question compares it with others.
+/// A row ends after this many trials whose writes resumed only with the repair, unless a question compares it with others.
+/// Any row ends after one trial whose writes didn't resume at all.
 const UNRECOVERED_MAX: usize = 2;
 
 /// Why a trial doesn't count.

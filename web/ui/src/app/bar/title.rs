@@ -34,6 +34,7 @@ pub fn follow(client: Client, live: Live) -> Memo<String> {
                 .map(|node| (node.id, Look::from_node(node))),
         )
     });
+    // The title names the roles too, because Safari doesn't show the icon.
     let title = Memo::new(move |_| {
         let has_crashed = |id| {
             live.recorded.track();
