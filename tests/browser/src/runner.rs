@@ -80,7 +80,8 @@ impl Entry {
         seed.map_or(name.to_owned(), |seed| format!("{name}_{seed}"))
     }
 
-    /// Runs the test for each change, and not only in `make test-all`.
+    /// Runs the test for each change, and not only in `make test-all`. The quick tests cover safety, the data of released
+    /// versions, each lesson of the course, and accessibility. Most other features have one quick test.
     pub const fn quick(mut self) -> Self {
         self.is_quick = true;
         self

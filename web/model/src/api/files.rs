@@ -13,7 +13,7 @@ pub struct Restored {
 /// What a cluster continues with after most of its nodes have lost their data.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Continued {
-    /// The node whose state it is. `None` if no node had any.
+    /// The node whose state it is, or 0 for the archive. `None` if no data was left.
     pub from: Option<u64>,
     pub keys: u64,
     /// The new nodes.

@@ -13,7 +13,7 @@ use tokio::sync::Notify;
 use super::frame::{Frame, Stream};
 use super::protocol::may_be_lost;
 
-/// Beyond this, the socket ends.
+/// Beyond either limit, the server closes the socket. It already drops Raft and client messages at half of either limit.
 const FRAMES_MAX: usize = 10_000;
 const BYTES_MAX: usize = 32 << 20;
 /// A longer message is large.

@@ -1,4 +1,5 @@
 //! The recent part of a tab's history, for a tab that has just been opened. It travels as a run.
+//! It leaves out the earlier values of keys, except for those in the nodes' previews.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

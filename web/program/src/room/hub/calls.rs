@@ -10,6 +10,7 @@ use super::{Hub, require};
 use crate::room::locks::Ticket;
 use crate::room::protocol::{Outcome, Refusal};
 
+/// The most simultaneous calls over HTTP or to other devices. Further calls fail with `BUSY`.
 const CALLS_MAX: usize = 256;
 /// Longer than the calls' own timeouts.
 const PATIENCE: Duration = Duration::from_secs(30);
