@@ -91,9 +91,12 @@ declare namespace Tabraft {
      * tab's URL asks for. By default, the new cluster gets an `archive` if this one has one.
      */
     restore(file: Blob, options: { cluster: string; nodes?: number; archive?: boolean }): Promise<Restored>;
-    /** ° If half of the voters or more have lost their data, replaces all nodes by new ones with the newest data that is left, and reloads the tabs. Uncommitted and discarded writes can return. */
+    /**
+     * ° If half of the voters or more have lost their data, replaces all nodes by new ones with the newest data that is left, and reloads the tabs.
+     * Uncommitted and discarded writes can return. `from` is the id of the node that had this data, 0 if the archive had it, or `null` if none was left.
+     */
     continueWithRest(): Promise<{ from: number | null; keys: number; nodes: number[] }>;
-    /** ° The state of the archive, or `null` if the cluster has none. */
+    /** ° Verifies all checksums in the archive, and returns its state, or `null` if the cluster has none. */
     archive(): Promise<Archive | null>;
     /** ° Keeps all nodes from reaching the archive, so that their replies wait. Its data stays. */
     breakArchive(): Promise<void>;
@@ -112,7 +115,7 @@ declare namespace Tabraft {
     events(options: { index: number }): Promise<WriteStep[]>;
     /** ° What each running node has at this index of its log. */
     entry(index: number): Promise<Entry[]>;
-    /** Controls the time of a simulated cluster, as docs/simulation.md describes. */
+    /** ° Controls the time of a simulated cluster, as docs/simulation.md describes. */
     time(options?: TimeOptions): Promise<Moment>;
 
     /** Runs a mix of operations and returns its figures. */
@@ -132,7 +135,7 @@ declare namespace Tabraft {
     exportTo(options: Copy): Promise<Copied & { index: number }>;
     /** ° Copies them from etcd. */
     importFrom(options: Copy): Promise<Copied & { revision: number }>;
-    /** ° Puts the same load on the tabs and then on etcd, and checks both for linearizability. */
+    /** ° Puts the same load on the tabs and then on etcd, and checks both for linearizability. By default, `ops` is 2,000 (at most 1,000,000), and `inFlight` is 16. */
     beside(options: Etcd & Ops): Promise<{ tabs: CheckedSpeed; etcd: CheckedSpeed }>;
 
     /**
@@ -167,7 +170,7 @@ declare namespace Tabraft {
   type Timed = {
     /**
      * How long the call may take, not counting the time in which the tab was frozen. The default is 5,000 for reads and writes, and 15,000 for calls
-     * that concern members and snapshots.
+     * that concern members and snapshots. The maximum is 600,000.
      */
     timeoutMs?: number;
   };
@@ -426,6 +429,7 @@ declare namespace Tabraft {
   type CheckedSpeed = Speed & { linearizable: boolean; judged: number };
   type Floor = { roundTripMs: number; workerRoundTripMs: number; transactionMs: number };
   type Etcd = { endpoints: string | string[]; user?: string; password?: string };
+  /** `timeoutMs` limits each wait for the tabs' leader, and not the whole copy. It is 60,000 by default. */
   type Copy = Etcd & Timed & { prefix?: string; overwrite?: boolean; onProgress?(done: number, of: number): void };
   type Copied = { pairs: number; bytes: number; digest: string; written: number };
 
