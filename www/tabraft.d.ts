@@ -318,8 +318,13 @@ declare namespace Tabraft {
     atMs: number;
     /** 0 if the event belongs to the page itself. */
     node: number;
-    /** What happened. Scripts should compare this field. */
-    code: EventCode;
+    /**
+     * What happened. Scripts should compare this field. Later versions may add codes to these: `role`, `stepped-down`, `leader-ended`, `salvaged`,
+     * `not-salvaged`, `crashed`, `failed`, `restarted`, `overslept`, `revived`, `not-revived`, `not-stopped`, `recovered`, `snapshot-taken`,
+     * `snapshot-installed`, `members`, `removed`, `disk`, `disk-full`, `wiped`, `corrupted`, `links`, `configured`, `endpoint`, `problem`,
+     * `tab-closed`, `tab-reloaded`, `paused`, `resumed`, `stopped`, `handed-over`, `archive`, `restored`, `counter-stopped`.
+     */
+    code: string;
     /** A sentence for people. It may change between versions. */
     text: string;
     term: number;
@@ -334,11 +339,6 @@ declare namespace Tabraft {
     /** An error code. Only events of the kind `problem` have it. */
     problemCode?: string;
   };
-  type EventCode =
-    | "role" | "stepped-down" | "leader-ended" | "salvaged" | "not-salvaged" | "crashed" | "failed" | "restarted" | "overslept" | "revived"
-    | "not-revived" | "not-stopped" | "recovered" | "snapshot-taken" | "snapshot-installed" | "members" | "removed" | "disk" | "disk-full"
-    | "wiped" | "corrupted" | "links" | "configured" | "endpoint" | "problem" | "tab-closed" | "tab-reloaded" | "paused" | "resumed"
-    | "stopped" | "handed-over" | "archive" | "restored" | "counter-stopped";
   type WriteStep = { node: number; step: string; atMs: number };
   type Entry = {
     node: number; term: number; bytes: number; steps: WriteStep[]; earlier: string[];
