@@ -39,7 +39,7 @@ impl Host {
         }
         match archiver.proposal(&self.node) {
             Some(input) => self.submit(input),
-            None => self.step_without_input(),
+            None => self.run_turn_without_input(),
         }
     }
 }

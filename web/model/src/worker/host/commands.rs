@@ -23,7 +23,7 @@ impl Host {
             WorkerCall::Update(faults, live, conditions) => {
                 self.node.set_rules(conditions.rules);
                 self.set_tick_ms(conditions.tick_ms);
-                self.step_without_input();
+                self.run_turn_without_input();
                 self.link_faults.links = faults;
                 return self.on_command(number, NodeCommand::Configure(live));
             }
@@ -35,7 +35,7 @@ impl Host {
     fn pause(&mut self) {
         if !self.is_paused {
             self.is_paused = true;
-            self.step_without_input();
+            self.run_turn_without_input();
             self.announce(Occurrence::Paused);
         }
         self.publish_now();

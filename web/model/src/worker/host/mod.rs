@@ -180,11 +180,11 @@ impl Host {
             return self.backlog.push(pending.into());
         }
         let (input, cause) = pending.into().decode(self.node.id());
-        self.step_after_owed_ticks(input, cause);
+        self.run_turn_after_owed_ticks(input, cause);
     }
 
     /// One turn of the node. If the input is another node's message, `cause` is the turn that sent it.
-    fn step(&mut self, input: Input, cause: Option<Cause>) {
+    fn run_turn(&mut self, input: Input, cause: Option<Cause>) {
         let has_stored = matches!(input, Input::Persisted(_));
         self.observe_input(&input, cause);
         if let Some(archiver) = &mut self.archiver {
@@ -196,7 +196,7 @@ impl Host {
     }
 
     /// A turn without an input, after something else has changed the node or the archiver.
-    fn step_without_input(&mut self) {
+    fn run_turn_without_input(&mut self) {
         self.begin_turn();
         self.take_outputs(false);
     }

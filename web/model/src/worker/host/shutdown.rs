@@ -7,16 +7,16 @@ use crate::protocol::messages::{CommandResult, FromWorker};
 use crate::worker::inside::RecordRow;
 use crate::{ApiError, Code};
 
-/// How long a leader tries to hand over leadership: in ticks, and at most in milliseconds, because the page that shuts it
-/// down waits only five seconds.
+/// How long a leader tries to hand over leadership: in ticks, and at most in milliseconds, because another tab that asks
+/// for the shutdown waits only five seconds.
 const HANDOVER_TICKS: u32 = 40;
 const HANDOVER_MS_MAX: u32 = 3_000;
 
 impl Host {
     /// The page asks for a shutdown. If it asks again, the later call gets the reply.
     ///
-    /// A leader hands over leadership first, except with the paper's rules. A paused node doesn't, and never handles its
-    /// backlog: any message may be lost.
+    /// A leader hands over leadership first, except with the paper's rules. A paused node doesn't, and its backlog ends
+    /// with it. That loses nothing that was acknowledged, and the senders try again.
     pub(super) fn shut_down(&mut self, call: u64) {
         let hands_over = !self.is_paused
             && self.node.is_leader()
@@ -72,7 +72,8 @@ impl Host {
         ApiError::new(Code::Removed, sentence)
     }
 
-    /// Records what the node has stored last. Its outputs are ignored, so that it begins no other write.
+    /// Records what the node has stored last, even if it is paused. Its outputs are ignored, so it sends nothing more and
+    /// begins no other write.
     pub(super) fn on_last_write(&mut self, seq: u64) {
         self.node.handle(Input::Persisted(seq));
         self.observe_last_write();

@@ -33,7 +33,7 @@ impl Host {
     pub(super) fn wake(&mut self) {
         let ticks = self.missed_ticks();
         self.ticked_ms = self.now.ticking_ms;
-        self.step(Input::Woke { ticks }, None);
+        self.run_turn(Input::Woke { ticks }, None);
     }
 
     fn missed_ticks(&self) -> u64 {

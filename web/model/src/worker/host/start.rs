@@ -82,7 +82,7 @@ impl Host {
         };
         host.announce_recovery(disk.summary, damaged_snapshot);
         host.set_timer();
-        host.step_without_input();
+        host.run_turn_without_input();
         for message in arrived.take() {
             host.submit(message);
         }

@@ -18,7 +18,7 @@ impl Host {
         // A paused node loses its ticks, because a frozen tab's timers don't accumulate either.
         if !self.is_paused {
             self.tick_silently(ticks - 1);
-            self.step(Input::Tick, None);
+            self.run_turn(Input::Tick, None);
             // The last call may have come while an older snapshot was being written. So ask again.
             if !self.snapshot_calls.is_empty() {
                 self.submit(Input::Snapshot);
@@ -29,15 +29,15 @@ impl Host {
     }
 
     /// Gives the node an input. An idle node first gets the ticks that it is owed.
-    pub(super) fn step_after_owed_ticks(&mut self, input: Input, cause: Option<Cause>) {
+    pub(super) fn run_turn_after_owed_ticks(&mut self, input: Input, cause: Option<Cause>) {
         let Some(owed) = self
             .ticker
             .on_input(self.now.ticking_ms, &self.node, &input)
         else {
-            return self.step(input, cause);
+            return self.run_turn(input, cause);
         };
         self.tick_silently(owed);
-        self.step(input, cause);
+        self.run_turn(input, cause);
         // A node that has got work reports with its next tick, as a busy one does. Otherwise pages would
         // draw the first step of a write while the write needs the processor.
         if self.ticker.is_idle() {
@@ -50,7 +50,7 @@ impl Host {
     fn tick_silently(&mut self, ticks: u32) {
         self.ticked_ms = self.now.ticking_ms;
         self.drops_heartbeats = true;
-        (0..ticks).for_each(|_| self.step(Input::Tick, None));
+        (0..ticks).for_each(|_| self.run_turn(Input::Tick, None));
         self.drops_heartbeats = false;
     }
 
