@@ -23,7 +23,7 @@ pub struct LeaderWatch {
     leader: u64,
     /// The lock stays in this channel once it is granted.
     lock: oneshot::Receiver<Held>,
-    /// The leader's database, once it was opened in advance.
+    /// The leader's database, once it is open and no round is reading it.
     log: oneshot::Receiver<DiskReader>,
 }
 
@@ -50,9 +50,13 @@ impl LeaderWatch {
     /// One round of reading the leader's log.
     pub fn read_log(&mut self, count: u32) -> impl Future<Output = Event> + use<> {
         let (cluster, leader) = (self.cluster.clone(), self.leader);
-        let log = self.log.try_recv().ok().flatten();
+        let (keep, kept) = oneshot::channel();
+        let log = std::mem::replace(&mut self.log, kept)
+            .try_recv()
+            .ok()
+            .flatten();
         async move {
-            let tail = read_tail(&cluster, leader, log, count).await;
+            let tail = read_tail(&cluster, leader, log, count, keep).await;
             Event::LogRead {
                 leader,
                 is_whole: tail.as_ref().is_ok_and(|tail| tail.all),
@@ -110,13 +114,16 @@ async fn read_tail(
     leader: u64,
     log: Option<DiskReader>,
     count: u32,
+    keep: oneshot::Sender<DiskReader>,
 ) -> Result<Tail, DiskError> {
     let log = match log.filter(DiskReader::is_open) {
         Some(log) => Some(log),
         None => DiskReader::open(cluster, leader).await?,
     };
-    match log {
-        Some(log) => log.tail(count).await,
-        None => Ok(Tail::of_nothing()),
-    }
+    let Some(log) = log else {
+        return Ok(Tail::of_nothing());
+    };
+    let tail = log.tail(count).await;
+    drop(keep.send(log));
+    tail
 }
