@@ -348,6 +348,34 @@ fn a_restarted_leader_is_watched_again_in_the_term_in_which_a_follower_noticed_i
 }
 
 #[test]
+fn a_successor_keeps_the_lock_if_the_crashed_leaders_log_shows_a_later_term() {
+    let (mut world, leader) = cluster(3);
+    let term = world.node(leader).term();
+    // The leader steps down, wins the next term, and crashes before anybody else knows that it has won.
+    world.call(leader, WorkerCall::Pause);
+    world.is_partitioned = true;
+    world.run_for(2 * STEP_DOWN_MS as u64);
+    world.call(leader, WorkerCall::Resume);
+    world.run_for(1);
+    world.is_partitioned = false;
+    world.call(leader, WorkerCall::Campaign);
+    // Its last votes are on their way when the network fails.
+    world.run_until(|world| {
+        world
+            .workers
+            .keys()
+            .any(|id| *id != leader && world.node(*id).stored_vote() == (term + 1, leader))
+    });
+    world.is_partitioned = true;
+    world.run_until(|world| world.node(leader).is_leader());
+    assert_eq!(world.node(leader).term(), term + 1);
+    world.run_for(20);
+    world.crash(leader);
+    world.run_for(400);
+    assert_eq!(world.log_reads, [8]);
+}
+
+#[test]
 fn without_instant_failover_followers_wait_for_their_timeout() {
     let mut setup = Setup::new(3);
     setup.live.succession = false;

@@ -48,7 +48,9 @@ enum Stage {
         leader: NodeId,
         count: u32,
     },
-    Campaigning,
+    Campaigning {
+        leader: NodeId,
+    },
 }
 
 impl Succession {
@@ -60,8 +62,18 @@ impl Succession {
 impl Host {
     /// Waits for the crash of the current leader only. While there is no leader, keeps waiting for that of the last one.
     pub(super) fn watch_leader(&mut self) {
+        let (leader, term) = (self.node.leader(), self.node.term());
         let watched = match self.succession.stage {
             Stage::Watching { leader, term, .. } => Some((leader, term)),
+            // The crashed leader's log can show that it led a later term than this node knew.
+            Stage::Preparing {
+                leader: crashed, ..
+            }
+            | Stage::Campaigning { leader: crashed }
+                if crashed == leader =>
+            {
+                return;
+            }
             _ => None,
         };
         let follows = !matches!(self.node.role(), Role::Leader | Role::Learner);
@@ -71,7 +83,6 @@ impl Host {
             }
             return;
         }
-        let (leader, term) = (self.node.leader(), self.node.term());
         let is_known = [watched, self.succession.crashed].contains(&Some((leader, term)));
         if is_known || [0, self.node.id()].contains(&leader) {
             return;
@@ -156,26 +167,23 @@ impl Host {
     }
 
     fn succeed(&mut self, leader: NodeId) {
-        if self.settings.succession {
-            self.submit(Input::Succeed(leader));
+        if !self.settings.succession {
+            self.unwatch_leader(0);
+            return self.watch_leader();
         }
-        match self.succession.stage {
-            Stage::Preparing { .. } if self.settings.succession => {
-                self.succession.stage = Stage::Campaigning;
-                // A paused node leaves the campaign to the next follower.
-                self.end_succession_if_decided();
-            }
-            Stage::Preparing { .. } => self.unwatch_leader(0),
-            // The log has told the node of a later term, so the worker already watches that term's leader.
-            _ => {}
-        }
+        self.submit(Input::Succeed(leader));
+        self.succession.stage = Stage::Campaigning { leader };
+        // A paused node leaves the campaign to the next follower.
+        self.end_succession_if_decided();
     }
 
     /// Releases the crashed leader's lock soon after there is a leader, or when this node has given up. If it did so at once,
     /// the next follower in the queue might not know the new leader yet, and would read the crashed leader's log too.
     pub(super) fn end_succession_if_decided(&mut self) {
-        if self.succession.stage == Stage::Campaigning && !self.node.is_succeeding() {
+        if matches!(self.succession.stage, Stage::Campaigning { .. }) && !self.node.is_succeeding()
+        {
             self.unwatch_leader(QUIET_MS);
+            self.watch_leader();
         }
     }
 }
