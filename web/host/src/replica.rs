@@ -57,7 +57,7 @@ impl Replica {
 
     /// Returns the last message for the page if the node has ended.
     fn carry_out_actions(&mut self, host: &mut Host) -> Option<FromWorker> {
-        while let Some(action) = host.poll() {
+        while let Some(action) = host.poll(now) {
             // Equal messages that follow each other are posted together.
             if !matches!(action, Action::Send { .. }) {
                 self.net.flush();

@@ -85,7 +85,7 @@ impl Checker {
         let can_step_down = host.node().is_leader() && !host.node().rules().is_paper;
 
         host.handle(now, event);
-        let actions = self.take_actions(host);
+        let actions = self.take_actions(host, now);
         let end = match actions.last() {
             Some(Action::End(message)) => Some(message),
             _ => None,
@@ -133,7 +133,7 @@ impl Checker {
                 );
             }
             assert!(
-                self.probes.is_empty(),
+                end.is_some() || self.probes.is_empty(),
                 "a running node has kept inputs waiting"
             );
             self.awake_ms = Some(now.unix_ms);
@@ -147,8 +147,13 @@ impl Checker {
     }
 
     /// Checks the rules that hold whatever the event was.
-    pub fn take_actions(&mut self, host: &mut Host) -> Vec<Action> {
-        let actions = Vec::from_iter(std::iter::from_fn(|| host.poll()));
+    pub fn take_actions(&mut self, host: &mut Host, now: Now) -> Vec<Action> {
+        let actions = Vec::from_iter(std::iter::from_fn(|| {
+            host.poll(|| Now {
+                missed_sleep_ms: 0.0,
+                ..now
+            })
+        }));
         for (position, action) in actions.iter().enumerate() {
             match action {
                 Action::Write(_) => {

@@ -188,7 +188,7 @@ impl World {
         };
         let now = clocks(self.now_ms, 0, 0);
         let mut host = Host::start(now, &assignment, opened, arrived, self.random.u64(..)).unwrap();
-        let actions = checker.take_actions(&mut host);
+        let actions = checker.take_actions(&mut host, now);
         let worker = Worker {
             host,
             checker,

@@ -15,6 +15,7 @@ pub const OPENING_MAX: usize = 1_024;
 pub const PAUSED_MAX: usize = 10_000;
 
 /// An input that the node hasn't got yet.
+#[derive(Debug)]
 pub enum Pending {
     Message(Vec<u8>),
     Input(Input),
@@ -86,10 +87,12 @@ impl Backlog {
         }
     }
 
-    /// Empties the backlog, and returns its inputs in the order of their arrival.
-    pub fn take(&mut self) -> VecDeque<Pending> {
-        self.budget.clear();
-        std::mem::take(&mut self.pending)
+    /// Returns the oldest input. The room is regained only after the last one, because nothing arrives in between.
+    pub fn pop(&mut self) -> Option<Pending> {
+        if self.pending.len() == 1 {
+            self.budget.clear();
+        }
+        self.pending.pop_front()
     }
 }
 
@@ -116,7 +119,7 @@ fn a_full_backlog_drops_only_messages_and_outdated_requests() {
         Pending::Input(input) => format!("{input:?}"),
     };
     assert_eq!(
-        Vec::from_iter(backlog.take().into_iter().map(describe)),
+        Vec::from_iter(std::iter::from_fn(|| backlog.pop()).map(describe)),
         [
             "[1]",
             "[2]",
@@ -126,5 +129,5 @@ fn a_full_backlog_drops_only_messages_and_outdated_requests() {
         ]
     );
     backlog.push(Pending::Message(vec![1]));
-    assert_eq!(backlog.take().len(), 1);
+    assert!(backlog.pop().is_some());
 }

@@ -47,9 +47,6 @@ impl Host {
             self.begin_turn();
             self.announce(Occurrence::Resumed);
             self.wake();
-            for pending in self.backlog.take() {
-                self.submit(pending);
-            }
         }
         self.publish_now();
     }

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use tabraft::wal::WriteBatch;
 use tabraft::wire::{Address, Envelope, NodeId};
 
+use super::backlog::Pending;
 use super::publisher::{Audience, Subscription};
 use crate::archive::{Request, Response};
 use crate::protocol::messages::{FromWorker, Reply, TabMessage, WorkerCall};
@@ -13,8 +14,10 @@ use crate::{ApiError, DiskFault};
 
 #[derive(Debug)]
 pub enum Event {
-    /// A client or another node has sent these bytes. This is the only event that may be dropped.
+    /// A client or another node has sent these bytes. They are dropped if too many inputs wait.
     Message(Vec<u8>),
+    /// It is the turn of an input in the backlog. The host gives itself this event.
+    Waited(Pending),
     /// The page has made a call with this number. It gets one reply, unless the node ends first.
     Call(u64, WorkerCall),
     /// A tab wants to know more about the node.

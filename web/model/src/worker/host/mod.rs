@@ -99,7 +99,7 @@ pub struct Host {
     node: Node,
     phase: Phase,
     is_paused: bool,
-    /// The inputs that have arrived during the pause.
+    /// The inputs that have arrived before the start, or during a pause.
     backlog: Backlog,
     /// The batch that is being written, and since when.
     writing: Option<(Rc<WriteBatch>, f64)>,
@@ -132,6 +132,7 @@ impl Host {
         }
         match event {
             Event::Message(bytes) => self.submit(Pending::Message(bytes)),
+            Event::Waited(pending) => self.submit(pending),
             Event::Call(number, call) => self.on_call(number, call),
             Event::Subscription(subscription) => self.subscribe(subscription),
             Event::Timer => self.on_timer(),
@@ -162,7 +163,15 @@ impl Host {
         self.continue_shutdown();
     }
 
-    pub fn poll(&mut self) -> Option<Action> {
+    /// Returns the next action. After the start or a pause, this also works through the backlog. It takes one input at a time,
+    /// so that the answers don't pile up in memory.
+    pub fn poll(&mut self, clock: impl Fn() -> Now) -> Option<Action> {
+        while self.actions.is_empty()
+            && !self.is_paused
+            && let Some(pending) = self.backlog.pop()
+        {
+            self.handle(clock(), Event::Waited(pending));
+        }
         self.actions.pop_front()
     }
 

@@ -28,8 +28,8 @@ pub struct OpenedDisk {
 }
 
 impl Host {
-    /// Starts the node, gives it the messages that arrived while its disk was being opened, and answers [`START_CALL`].
-    /// Call [`Host::poll`] afterwards. The seed decides the phase of the ticks, and what link faults do.
+    /// Starts the node and answers [`START_CALL`]. [`Host::poll`] then gives it the messages that arrived while its disk was
+    /// being opened. The seed decides the phase of the ticks, and what link faults do.
     ///
     /// # Errors
     /// `DAMAGED` if raft-rs rejects the log.
@@ -83,8 +83,8 @@ impl Host {
         host.announce_recovery(disk.summary, damaged_snapshot);
         host.set_timer();
         host.run_turn_without_input();
-        for message in arrived.take() {
-            host.submit(message);
+        while let Some(message) = arrived.pop() {
+            host.backlog.push(message);
         }
         host.publish_now();
         host.act(Action::Reply(START_CALL, Ok(CommandResult::Nothing)));
