@@ -1,8 +1,8 @@
 //! The loop of a node's worker. It owns the node, waits for the next [`Event`], and carries out the [`Action`]s that the
 //! [`Host`] decides on.
 //!
-//! The loop awaits nothing but its queue. Browser callbacks only send events, and so does each slow operation, which runs as
-//! a task of its own. Sending wakes the loop in a microtask, so the queue is empty again before the browser delivers
+//! The loop awaits nothing but its queue. Browser callbacks only send events, and so does each slow operation whose result
+//! the node needs. Sending wakes the loop in a microtask, so the queue is empty again before the browser delivers
 //! anything else.
 
 use std::rc::Rc;
@@ -24,7 +24,7 @@ use model::worker::host::{Action, Event, Host, Now};
 use storage::disk::Disk;
 use storage::disk::archive::ArchiveDisk;
 
-/// What a running node has of the browser. Dropping it closes the channels, cancels the timers and releases the locks.
+/// What a running node has of the browser. Dropping it closes the channels and releases the node's locks.
 pub struct Replica {
     pub cluster: Rc<str>,
     pub node: u64,

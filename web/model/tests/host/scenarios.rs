@@ -227,17 +227,20 @@ fn a_leader_that_lost_its_lock_while_it_slept_ends_without_waking() {
 
 #[test]
 fn a_failed_write_ends_the_node_and_names_its_record() {
-    let (mut world, node) = cluster(1);
-    let full = DiskFault {
-        full: true,
-        ..DiskFault::default()
-    };
-    world.call(node, WorkerCall::Command(NodeCommand::Disk(full)));
-    world.put();
-    world.run_until(|world| world.has_ended(node));
-    assert_eq!(world.failure(node).code, Code::StorageFull);
-    assert!(world.failure(node).record.is_some());
-    assert!(world.has_recorded(node, |what| matches!(what, What::Ended(_))));
+    for code in [Code::StorageFull, Code::LostEpoch] {
+        let (mut world, node) = cluster(1);
+        let full = DiskFault {
+            full: true,
+            ..DiskFault::default()
+        };
+        world.call(node, WorkerCall::Command(NodeCommand::Disk(full)));
+        world.disks.get_mut(&node).unwrap().epoch += u64::from(code == Code::LostEpoch);
+        world.put();
+        world.run_until(|world| world.has_ended(node));
+        assert_eq!(world.failure(node).code, code);
+        assert!(world.failure(node).record.is_some());
+        assert!(world.has_recorded(node, |what| matches!(what, What::Ended(_))));
+    }
 }
 
 #[test]

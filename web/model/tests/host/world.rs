@@ -77,7 +77,7 @@ pub struct Worker {
 #[derive(Default)]
 pub struct Disk {
     pub tables: Tables,
-    epoch: u64,
+    pub epoch: u64,
 }
 
 enum Task {
@@ -421,7 +421,7 @@ impl World {
             .unwrap_or_default();
         let disk = self.disks.get_mut(&node).unwrap();
         let event = if disk.epoch != epoch {
-            Event::WriteFailed(ApiError::new(Code::LostEpoch, ""))
+            Event::Fatal(ApiError::new(Code::LostEpoch, ""))
         } else if fault.full {
             Event::WriteFailed(ApiError::new(Code::StorageFull, ""))
         } else {

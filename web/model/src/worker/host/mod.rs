@@ -158,7 +158,7 @@ impl Host {
                 is_whole,
             } => self.on_log_read(leader, records, is_whole),
             Event::Problem(error) => self.announce_problem(error),
-            Event::Fatal(error) => self.fail(error),
+            Event::Fatal(error) => self.on_fatal(error),
         }
         self.continue_shutdown();
     }

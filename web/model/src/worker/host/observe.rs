@@ -146,13 +146,14 @@ impl Host {
     }
 
     pub(super) fn announce_recovery(&mut self, summary: Occurrence, damaged_snapshot: Option<u64>) {
+        self.begin_turn();
         if let Some(index) = damaged_snapshot {
             let sentence = format!(
                 "The snapshot at index {index} was damaged. The node used an older one and its log."
             );
-            self.announce_problem(ApiError::new(Code::Damaged, sentence));
+            self.announce(Occurrence::Problem(ApiError::new(Code::Damaged, sentence)));
         }
-        self.publish_event(summary, self.node.term(), self.now.unix_ms);
+        self.announce(summary);
     }
 }
 

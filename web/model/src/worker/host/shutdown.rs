@@ -88,7 +88,15 @@ impl Host {
         }
     }
 
-    pub(super) fn fail(&mut self, mut error: ApiError) {
+    pub(super) fn on_fatal(&mut self, error: ApiError) {
+        // Only a write finds that the epoch is lost, and the disk reports that before the write's failure.
+        if error.code == Code::LostEpoch {
+            self.observe_failed_write();
+        }
+        self.fail(error);
+    }
+
+    fn fail(&mut self, mut error: ApiError) {
         let batch = self.writing.take().map(|(batch, _)| batch);
         // After other failures, the write may still succeed.
         if matches!(
