@@ -274,6 +274,18 @@ impl Tab {
         self.call("put", json!([key, value, patient()])).await
     }
 
+    /// Writes a key, and waits until node `id` has stored the write's commit index. The node does that at its next tick, and
+    /// a disk fault that is injected earlier would hit that record.
+    pub async fn put_stored(&self, id: u64, key: &str, value: &str) -> Result<()> {
+        let index = self.put(key, value).await?["index"].clone();
+        eventually("the commit index on the disk", SOON, async || {
+            let page = self.call("readDisk", json!([id, { "limit": 1 }])).await?;
+            ensure!(page["records"][0]["content"]["hardState"]["commit"] == index);
+            Ok(())
+        })
+        .await
+    }
+
     /// A linearizable read.
     pub async fn get(&self, key: &str) -> Result<Option<String>> {
         Ok(serde_json::from_value(

@@ -262,7 +262,7 @@ pub async fn a_closed_tab_is_a_trial(case: &Case) -> Result<()> {
 
 pub async fn any_injected_fault_refuses_a_trial(case: &Case) -> Result<()> {
     let tab = case.open_healthy(1, "").await?;
-    tab.put("k", "v").await?;
+    tab.put_stored(1, "k", "v").await?;
     for fault in [json!({ "failNext": 1 }), json!({ "full": true })] {
         tab.call("disk", json!([1, fault])).await?;
         tab.refuses("measure", json!([]), "CONFLICT").await?;

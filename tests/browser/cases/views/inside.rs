@@ -69,23 +69,12 @@ async fn shows_sources(tab: &Tab, sources: &str) -> Result<()> {
     tab.until(&format!("[...document.querySelectorAll('.memory .pair')].map((it) => it.dataset.source).join() === '{sources}'")).await
 }
 
-/// Waits until a node's disk has the commit index of this write.
-async fn put_stored(tab: &Tab, id: u64, key: &str, value: &str) -> Result<()> {
-    let index = tab.put(key, value).await?["index"].clone();
-    eventually("the commit index on the disk", SOON, async || {
-        let page = tab.call("readDisk", json!([id, { "limit": 1 }])).await?;
-        ensure!(page["records"][0]["content"]["hardState"]["commit"] == index);
-        Ok(())
-    })
-    .await
-}
-
 /// Returns a follower that has `x` in its snapshot and `y` in its WAL.
 async fn prepare(tab: &Tab) -> Result<u64> {
     let id = others(tab.healthy(3).await?, 3)[0];
-    put_stored(tab, id, "x", MARKUP).await?;
+    tab.put_stored(id, "x", MARKUP).await?;
     tab.call("snapshot", json!([id])).await?;
-    put_stored(tab, id, "y", "2").await?;
+    tab.put_stored(id, "y", "2").await?;
     Ok(id)
 }
 
@@ -159,7 +148,7 @@ pub async fn inside_of_broken_disks(case: &Case) -> Result<()> {
     tab.call("crash", json!([id])).await?;
     for wall in ["full", "fenced"] {
         tab.call("start", json!([id])).await?;
-        put_stored(&tab, id, "y", wall).await?;
+        tab.put_stored(id, "y", wall).await?;
         if wall == "full" {
             tab.call("disk", json!([id, { "full": true }])).await?;
         } else {
@@ -226,9 +215,9 @@ pub async fn pictures_of_a_disk(case: &Case) -> Result<()> {
     let tab = case.open_at(&case.server.page("")).await?;
     tab.on_screen(Screen::new(1280, 800, false)).await?;
     let id = others(tab.healthy(3).await?, 3)[0];
-    put_stored(&tab, id, "x", "1").await?;
+    tab.put_stored(id, "x", "1").await?;
     tab.call("snapshot", json!([id])).await?;
-    put_stored(&tab, id, "y", "2").await?;
+    tab.put_stored(id, "y", "2").await?;
     tab.press(&format!("inside-{id}")).await?;
     tab.call("crash", json!([id])).await?;
     draws(&tab, ".memory.empty").await?;
