@@ -495,7 +495,7 @@ fn early_timeout(failover: &Failover, settings: &Settings) -> Option<String> {
     });
     is_early.then(|| {
         format!(
-            "The failover was shorter than the election timeout of {} ms, because the timer started at the last heartbeat{idle}.",
+            "The timeout is at least {} ms, but it began at the last heartbeat{idle}.",
             grouped(timeout_ms)
         )
     })
