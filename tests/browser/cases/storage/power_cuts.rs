@@ -2,6 +2,7 @@
 //! the page cache outlives a killed browser. `power_cuts.js` writes and reads.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
@@ -158,6 +159,7 @@ impl<'a> Machine<'a> {
         ensure_kept!(errors.is_empty(), "there are console errors: {errors:#?}");
         self.case.browser.kill().await?;
         self.image.cut_power()?;
+        remove_empty_settings(&self.case.browser.profile())?;
         // Processes don't die at the same instant, and the last ones may have complained.
         self.case.server.forget();
         match self.open(clusters).await {
@@ -268,6 +270,16 @@ impl Cluster {
         .await?;
         Ok(tab)
     }
+}
+
+/// ChromeDriver rewrites these files at each start, without flushing them. If a cut leaves one empty, it refuses to start.
+fn remove_empty_settings(profile: &Path) -> Result<()> {
+    for file in ["Local State", "Default/Preferences"].map(|name| profile.join(name)) {
+        if file.metadata().is_ok_and(|it| it.len() == 0) {
+            std::fs::remove_file(file)?;
+        }
+    }
+    Ok(())
 }
 
 async fn restore(tab: &Tab) -> Result<()> {
