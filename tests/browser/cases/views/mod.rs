@@ -75,6 +75,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, first_visit::panels_are_built_when_opened),
     entry!(CHROMIUM of BOTH, first_visit::settings_kept),
     entry!(CHROMIUM of ALL, results::two_failovers_are_compared).quick(),
+    entry!(CHROMIUM, results::a_crash_is_listed_when_the_map_shows_it).quick(),
     entry!(CHROMIUM, results::a_remark_stays_in_its_row).quick(),
     entry!(
         CHROMIUM,

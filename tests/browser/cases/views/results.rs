@@ -110,6 +110,23 @@ pub async fn two_failovers_are_compared(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// After a crash, the page draws nothing for a moment, so that it doesn't delay the failover. The list waits with the map.
+pub async fn a_crash_is_listed_when_the_map_shows_it(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&tick_ms=100").await?;
+    let leader = tab.healthy(3).await?;
+    tab.until("'whole' in document.documentElement.dataset && the('results')?.hidden")
+        .await?;
+    // The views of one frame are all updated before the next task.
+    let crash = "const list = document.querySelector('[data-testid=results] ol');
+        const listed = new Promise((done) => new MutationObserver(() => setTimeout(done)).observe(list, { childList: true }));
+        const role = listed.then(() => document.querySelector(`[data-testid=map-role-${args}]`).textContent);
+        await tabraft.crash(args);
+        return role";
+    let role: String = tab.eval(crash, json!(leader)).await?;
+    ensure!(role == "crashed", "the map still says {role:?}");
+    Ok(())
+}
+
 /// That an old leader has stepped down by itself isn't said under a later fault.
 pub async fn a_remark_stays_in_its_row(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&tick_ms=100").await?;

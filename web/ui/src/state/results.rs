@@ -87,14 +87,21 @@ impl Results {
     }
 
     fn send_at(self, at_ms: f64, input: Input) {
-        let history = self.live.history.read_value();
-        self.machine.write_value().handle(at_ms, input, &history);
+        self.handle(at_ms, input);
         self.has_input.notify();
     }
 
+    /// The rows change only with the next update.
+    fn handle(self, at_ms: f64, input: Input) {
+        let history = self.live.history.read_value();
+        self.machine.write_value().handle(at_ms, input, &history);
+    }
+
+    /// An event's row waits for the [frame](super::live::updates) that records the event. Drawing a crash at once
+    /// would delay the failover, because the client runs on this thread.
     fn on_event(self, event: &Event) {
         if let Some(what) = event.what.clone() {
-            self.send_at(event.at_ms, Input::Occurred(event.node, what));
+            self.handle(event.at_ms, Input::Occurred(event.node, what));
         }
     }
 
