@@ -116,11 +116,12 @@ pub async fn a_crash_is_listed_when_the_map_shows_it(case: &Case) -> Result<()> 
     let leader = tab.healthy(3).await?;
     tab.until("'whole' in document.documentElement.dataset && the('results')?.hidden")
         .await?;
-    // The views of one frame are all updated before the next task.
+    // The settings are announced again without a change, as when a node restarts. The views of one frame are all updated
+    // before the next task.
     let crash = "const list = document.querySelector('[data-testid=results] ol');
         const listed = new Promise((done) => new MutationObserver(() => setTimeout(done)).observe(list, { childList: true }));
         const role = listed.then(() => document.querySelector(`[data-testid=map-role-${args}]`).textContent);
-        await tabraft.crash(args);
+        await Promise.all([tabraft.crash(args), tabraft.configure({ succession: true })]);
         return role";
     let role: String = tab.eval(crash, json!(leader)).await?;
     ensure!(role == "crashed", "the map still says {role:?}");

@@ -11,6 +11,7 @@ use crate::state::unanswered::UnansweredWrites;
 use crate::widgets::program;
 use browser::clock::cluster_ms;
 use client::Cluster;
+use model::settings::Settings;
 use model::settings::activity::{Activity, Kind};
 use model::{Event, Update};
 use view_model::results::row::{Experiment, Row, SeriesKind};
@@ -31,6 +32,8 @@ pub struct Results {
 struct LastUpdate {
     changed_ms: f64,
     experiment: Option<String>,
+    settings: Option<Arc<Settings>>,
+    series: Option<SeriesKind>,
 }
 
 impl Results {
@@ -137,17 +140,24 @@ impl Results {
             is_by_visitor && !cluster.page.capabilities.time,
         );
         let input = Input::Settings {
-            settings,
+            settings: settings.clone(),
             experiment,
         };
-        self.send_at(if is_dated { changed_ms } else { now_ms }, input);
+        self.handle(if is_dated { changed_ms } else { now_ms }, input);
         let series = activities.iter().find_map(series_of);
         // A stamp in a simulation isn't on the simulation's clock.
         let began_ms = series.filter(|_| !cluster.page.capabilities.time);
-        self.send_at(
+        let series = series.map(|(kind, _)| kind);
+        self.handle(
             began_ms.map_or(now_ms, |(_, began_ms)| began_ms),
-            Input::Series(series.map(|(kind, _)| kind)),
+            Input::Series(series),
         );
+        // A node that restarts also causes an update of the settings. Drawing its crash then would delay its recovery.
+        let settings = Some(settings);
+        if (&last.settings, last.series) != (&settings, series) {
+            (last.settings, last.series) = (settings, series);
+            self.has_input.notify();
+        }
     }
 
     #[inline(never)]
@@ -161,7 +171,7 @@ impl Results {
     }
 }
 
-fn editable(cluster: Cluster) -> Arc<model::settings::Settings> {
+fn editable(cluster: Cluster) -> Arc<Settings> {
     Arc::new(cluster.page.layers().editable())
 }
 
