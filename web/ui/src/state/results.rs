@@ -11,7 +11,6 @@ use crate::state::unanswered::UnansweredWrites;
 use crate::widgets::program;
 use browser::clock::cluster_ms;
 use client::Cluster;
-use model::settings::Settings;
 use model::settings::activity::{Activity, Kind};
 use model::{Event, Update};
 use view_model::results::row::{Experiment, Row, SeriesKind};
@@ -32,8 +31,6 @@ pub struct Results {
 struct LastUpdate {
     changed_ms: f64,
     experiment: Option<String>,
-    settings: Option<Arc<Settings>>,
-    series: Option<SeriesKind>,
 }
 
 impl Results {
@@ -89,9 +86,13 @@ impl Results {
         self.send_at(cluster_ms(), input);
     }
 
+    /// A node that restarts causes an input that repeats the settings. Drawing its crash then would delay its recovery.
     fn send_at(self, at_ms: f64, input: Input) {
+        let is_news = !self.machine.read_value().knows(&input);
         self.handle(at_ms, input);
-        self.has_input.notify();
+        if is_news {
+            self.has_input.notify();
+        }
     }
 
     /// The rows change only with the next update.
@@ -140,24 +141,17 @@ impl Results {
             is_by_visitor && !cluster.page.capabilities.time,
         );
         let input = Input::Settings {
-            settings: settings.clone(),
+            settings,
             experiment,
         };
-        self.handle(if is_dated { changed_ms } else { now_ms }, input);
+        self.send_at(if is_dated { changed_ms } else { now_ms }, input);
         let series = activities.iter().find_map(series_of);
         // A stamp in a simulation isn't on the simulation's clock.
         let began_ms = series.filter(|_| !cluster.page.capabilities.time);
-        let series = series.map(|(kind, _)| kind);
-        self.handle(
+        self.send_at(
             began_ms.map_or(now_ms, |(_, began_ms)| began_ms),
-            Input::Series(series),
+            Input::Series(series.map(|(kind, _)| kind)),
         );
-        // A node that restarts also causes an update of the settings. Drawing its crash then would delay its recovery.
-        let settings = Some(settings);
-        if (&last.settings, last.series) != (&settings, series) {
-            (last.settings, last.series) = (settings, series);
-            self.has_input.notify();
-        }
     }
 
     #[inline(never)]
@@ -171,7 +165,7 @@ impl Results {
     }
 }
 
-fn editable(cluster: Cluster) -> Arc<Settings> {
+fn editable(cluster: Cluster) -> Arc<model::settings::Settings> {
     Arc::new(cluster.page.layers().editable())
 }
 

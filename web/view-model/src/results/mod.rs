@@ -110,6 +110,15 @@ impl Results {
         &self.rows
     }
 
+    /// Whether an input only repeats the settings in force, or the fact that a series of faults runs or doesn't run.
+    pub fn knows(&self, input: &Input) -> bool {
+        match input {
+            Input::Settings { settings, .. } => self.settings.as_ref() == Some(settings),
+            Input::Series(kind) => kind.is_some() == self.is_in_series(f64::INFINITY),
+            _ => false,
+        }
+    }
+
     /// Takes an input. This is cheap, because the rows only follow with the next [`Self::update`].
     pub fn handle(&mut self, mut at_ms: f64, input: Input, history: &History) {
         // A simulation's clock may stand still, so its time alone would put the input before what has just been recorded.

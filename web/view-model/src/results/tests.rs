@@ -575,3 +575,20 @@ fn markdown_has_times_and_settings_and_keeps_user_text_as_text() {
         ["- 2 s **“Instant failover” was switched off.**"]
     );
 }
+
+#[test]
+fn repeated_settings_and_series_are_known() {
+    let mut tab = Tab::new();
+    let change = Change::of(&[("succession", "off")]);
+    let changed = Input::Settings {
+        settings: Arc::new(Settings::default().changed(&change).unwrap()),
+        experiment: None,
+    };
+    let series = Input::Series(Some(SeriesKind::Measurement));
+    for input in [changed, series, Input::Series(None)] {
+        assert!(!tab.results.knows(&input), "{input:?}");
+        tab.send(input.clone());
+        assert!(tab.results.knows(&input), "{input:?}");
+    }
+    assert!(!tab.results.knows(&Input::Clear));
+}
