@@ -51,6 +51,9 @@ const VISITS: [&str; 10] = [
 /// Some work is done only once per origin, and what it calls depends on the order of events. So this many more visits
 /// each get a new origin.
 const FIRST_VISITS: usize = 4;
+/// The query strings of the visits that move a node to its own window. That causes an election, and a visitor's page may draw
+/// any step of it. With a delay, each step lasts long enough for the page to draw it.
+const WINDOW_VISITS: [&str; 4] = ["", "", "?link_delay_ms=200", "?link_delay_ms=200"];
 /// start.js loads the rest after two seconds.
 const IDLE: Duration = Duration::from_secs(3);
 /// Writes a key as early as possible, and returns the counts as `wasm-split` wants them. Browsers load nothing for a page that
@@ -263,7 +266,7 @@ async fn visit(kind: Kind, page: &Path, scratch: PathBuf) -> Result<Vec<PathBuf>
     Ok(counts)
 }
 
-/// Does the same as new visitors who write at once, and as one who presses *Open a window for each node*.
+/// Does the same as new visitors who write at once, and as others who press *Open a window for each node*.
 async fn first_visits(page: &Path, scratch: PathBuf) -> Result<Vec<PathBuf>> {
     let browser = Browser::start(Kind::Chromium, &scratch).await?;
     let tab = Tab::open_blank(&browser).await?;
@@ -275,14 +278,18 @@ async fn first_visits(page: &Path, scratch: PathBuf) -> Result<Vec<PathBuf>> {
         tokio::time::sleep(IDLE).await;
         counts.push(save_counts(&tab, &scratch, n).await?);
     }
-    let server = Server::start(page, MOUNT).await?;
-    tab.go_to(&server.page("")).await?;
-    let window = tab.press_for_window("side-by-side").await?;
-    // *Keep writing* begins when the node has moved.
-    window.claims("counter", "NoneLost").await?;
-    tokio::time::sleep(IDLE).await;
-    counts.push(save_counts(&tab, &scratch, FIRST_VISITS).await?);
-    counts.push(save_counts(&window, &scratch, FIRST_VISITS + 1).await?);
+    for query in WINDOW_VISITS {
+        let server = Server::start(page, MOUNT).await?;
+        tab.go_to(&server.page(query)).await?;
+        let window = tab.press_for_window("side-by-side").await?;
+        // *Keep writing* begins when the node has moved.
+        window.claims("counter", "NoneLost").await?;
+        tokio::time::sleep(IDLE).await;
+        for tab in [&tab, &window] {
+            counts.push(save_counts(tab, &scratch, counts.len()).await?);
+        }
+        window.close().await?;
+    }
     browser.kill().await?;
     Ok(counts)
 }
