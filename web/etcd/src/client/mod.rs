@@ -1,6 +1,7 @@
 //! The connections and the timers.
 //!
 //! - [`fetch`]: one request to one endpoint; [`request`]: asking until one answers
+//! - [`queue`]: the requests that wait for a free endpoint
 //! - [`kv`]: reads and writes; [`watch`]: notices changes
 //! - [`login`]: names, passwords and tokens, if authentication is on
 //! - [`polling`]: asks all endpoints for their status regularly
@@ -9,21 +10,21 @@ mod fetch;
 mod kv;
 mod login;
 mod polling;
+mod queue;
 mod request;
 mod watch;
 
 use std::cell::{Cell, OnceCell, RefCell, RefMut};
-use std::collections::VecDeque;
 use std::mem::take;
 use std::rc::Rc;
 
-use futures_channel::oneshot;
 use futures_util::future::AbortHandle;
 use futures_util::lock::Mutex;
 use model::Status;
 
 pub use self::kv::Range;
 use self::login::Login;
+use self::queue::Queue;
 pub use self::watch::Watch;
 use crate::cluster::{Cluster, Event};
 use crate::members::Member;
@@ -43,8 +44,7 @@ struct Inner {
     login: RefCell<Option<Login>>,
     /// Held while a token is renewed.
     renewing: Mutex<()>,
-    /// Requests that wait for a free endpoint.
-    waiting: RefCell<VecDeque<oneshot::Sender<()>>>,
+    queue: RefCell<Queue>,
     listener: OnceCell<Listener>,
     watchers: RefCell<Vec<Rc<dyn Fn()>>>,
     /// Whether the watchers are about to be called.

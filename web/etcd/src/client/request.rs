@@ -1,11 +1,11 @@
 //! Sends requests for data to one endpoint after another.
 
 use std::cell::Cell;
+use std::mem::take;
 use std::pin::pin;
 
 use browser::clock::{wall_ms, within};
 use browser::deadline::Deadline;
-use futures_channel::oneshot;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use model::{ApiError, Code};
 
@@ -73,18 +73,6 @@ impl Etcd {
             }
         }
     }
-
-    /// A place in the queue for a free endpoint.
-    fn enqueue(&self) -> oneshot::Receiver<()> {
-        let (sender, receiver) = oneshot::channel();
-        let mut waiting = self.0.waiting.borrow_mut();
-        if waiting.len() == waiting.capacity() {
-            // Before it grows, remove those that have given up.
-            waiting.retain(|sender| !sender.is_canceled());
-        }
-        waiting.push_back(sender);
-        receiver
-    }
 }
 
 impl Pending<'_> {
@@ -148,17 +136,24 @@ impl Pending<'_> {
     /// Waits until an endpoint that can serve the request is free.
     async fn take_slot(&self) -> Result<Slot<'_>, ApiError> {
         let (etcd, kind, target) = (self.etcd, self.kind, self.target);
-        let mut place = None;
+        let (queue, mut place) = (&etcd.0.queue, None);
+        let pick = || Some(etcd.cluster().pick(kind, target, wall_ms())?.to_owned());
+        // A caller often sends its next request as soon as it has an answer. If that request took the free slot, the
+        // waiting ones would starve.
+        let mut must_wait = queue.borrow().has_woken();
         loop {
             if let Some(error) = etcd.cluster().refusal(kind, target) {
                 return Err(error);
             }
-            let url = etcd
-                .cluster()
-                .pick(kind, target, wall_ms())
-                .map(str::to_owned);
-            if let Some(slot) = url.map(|url| Slot { etcd, url }) {
+            if !take(&mut must_wait)
+                && let Some(url) = pick()
+            {
+                let slot = Slot { etcd, url };
                 slot.update(|endpoint| endpoint.busy += 1);
+                // If another slot is free, a request that let this one go first needn't wait any longer.
+                if pick().is_some() {
+                    queue.borrow_mut().wake_next();
+                }
                 return Ok(slot);
             }
             if self.deadline.is_over() {
@@ -167,8 +162,9 @@ impl Pending<'_> {
             }
             // Nothing signals that a dead endpoint has come back. So check regularly, but keep the
             // place in the queue.
-            let called = within(place.get_or_insert_with(|| etcd.enqueue()), PAUSE_MS).await;
-            place.take_if(|_| called.is_some());
+            let woken = place.get_or_insert_with(|| queue.borrow_mut().join());
+            let turn = within(woken, PAUSE_MS).await;
+            place.take_if(|_| turn.is_some());
         }
     }
 
@@ -194,11 +190,6 @@ impl Slot<'_> {
 impl Drop for Slot<'_> {
     fn drop(&mut self) {
         self.update(|endpoint| endpoint.busy -= 1);
-        let mut waiting = self.etcd.0.waiting.borrow_mut();
-        // Wake the first request that still waits.
-        while waiting
-            .pop_front()
-            .is_some_and(|next| next.send(()).is_err())
-        {}
+        self.etcd.0.queue.borrow_mut().wake_next();
     }
 }
