@@ -100,7 +100,11 @@ pub async fn a_changing_menu_keeps_the_focus(case: &Case) -> Result<()> {
     tab.press_key(Key::Home).await?;
     tab.until_focused(&format!("crash-{id}")).await?;
 
-    // The item is drawn again, with another explanation.
+    // The item is drawn again, with another explanation. So far, the menu may have shown only the election.
+    tab.until(
+        "document.querySelector('.node-actions .head .hint').textContent.startsWith('leader')",
+    )
+    .await?;
     tab.focus("put-here").await?;
     tab.execute(remember_focus).await?;
     tab.call("transferLeader", json!([leader])).await?;
