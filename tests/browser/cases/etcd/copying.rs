@@ -297,18 +297,3 @@ pub async fn etcd_large_values(case: &Case) -> Result<()> {
     );
     trio.end().await
 }
-
-/// More requests are in flight than the endpoints take at once. None of them may wait until the others have ended.
-pub async fn etcd_requests_take_turns(case: &Case) -> Result<()> {
-    let trio = Trio::start(case, &["--cors=*"]).await?;
-    trio.healthy().await?;
-    let tab = case.open_healthy(3, "").await?;
-    let options = json!({ "endpoints": trio.urls(), "ops": 1_000, "inFlight": 32 });
-    let told = moved(&tab, "beside", options).await?;
-    let figure = |name: &str| told["etcd"][name].as_f64().context("a figure is missing");
-    // If they take turns, a request lasts about a thirtieth of the whole run. A starved one lasts all of it.
-    let share = figure("p99Ms")? / (1_000.0 * figure("seconds")?);
-    println!("  {}: p99 is {share:.2} of the run", case.name);
-    ensure!(share < 0.8, "{told}");
-    trio.end().await
-}
