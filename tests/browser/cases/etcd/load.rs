@@ -53,7 +53,7 @@ pub async fn etcd_load(case: &Case) -> Result<()> {
     ensure!(sound, "{told}");
     let kinds = "const kinds = {};\
                  for (const { op, key } of (await tabraft.history()).operations)\
-                     if (key.startsWith('load/')) kinds[op] = (kinds[op] ?? 0) + 1;\
+                     if (key.startsWith('tabraft/load/')) kinds[op] = (kinds[op] ?? 0) + 1;\
                  return kinds";
     let kinds: Value = tab.query(kinds).await?;
     for kind in ["put", "get", "cas", "delete"] {
@@ -64,7 +64,7 @@ pub async fn etcd_load(case: &Case) -> Result<()> {
     let mut keys = keys.split_whitespace().peekable();
     keys.peek().context("no key was written")?;
     ensure!(
-        keys.all(|key| key.starts_with("load/")),
+        keys.all(|key| key.starts_with("tabraft/load/")),
         "there are other keys"
     );
 
@@ -84,7 +84,11 @@ pub async fn etcd_load(case: &Case) -> Result<()> {
     tab.succeeds("speed-told").await?;
     let rows = tab.text("speed-bars").await?;
     ensure!(rows.contains("etcd"), "{rows}");
-    ensure!(trio.ctl(&["get", "bench/0"]).await?.contains("bench/0"));
+    ensure!(
+        trio.ctl(&["get", "tabraft/bench/0"])
+            .await?
+            .contains("tabraft/bench/0")
+    );
     leave(case, &[&tab]).await?;
     trio.end().await
 }

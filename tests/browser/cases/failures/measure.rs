@@ -11,7 +11,7 @@ use tabraft_browser_tests::processes;
 use tabraft_browser_tests::runner::number_from;
 
 const SHORT: &str = "&tick_ms=30";
-const IS_CLEAN: &str = "!(await tabraft.scan('measure/')).length";
+const IS_CLEAN: &str = "!(await tabraft.scan('tabraft/measure/')).length";
 
 /// A row with one trial that counts, all of whose writes were read back.
 async fn measure(tab: &Tab, who: &str, fault: &str) -> Result<Value> {
@@ -159,10 +159,10 @@ pub async fn a_lost_write_is_reported(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     let plant = "const row = tabraft.measure({ fault: 'none' });
         let pairs = [];
-        while (!pairs.length) pairs = await tabraft.scan('measure/');
+        while (!pairs.length) pairs = await tabraft.scan('tabraft/measure/');
         const key = pairs[0][0];
         await tabraft.delete(key);
-        return [[key], (await row).missing, (await tabraft.scan('measure/')).length > 0]";
+        return [[key], (await row).missing, (await tabraft.scan('tabraft/measure/')).length > 0]";
     let (planted, missing, are_keys_kept): (Value, Value, bool) = tab.query(plant).await?;
     ensure!(planted == missing && are_keys_kept, "{planted}, {missing}");
     tab.press("open-measure").await?;
@@ -219,7 +219,8 @@ pub async fn repairs_are_announced(case: &Case) -> Result<()> {
     let down = [leader.min(follower), leader.max(follower)];
     tab.shows_numbers("failover-repairs", &down).await?;
     tab.press("failover-measure").await?;
-    tab.until("(await tabraft.scan('measure/')).length").await?;
+    tab.until("(await tabraft.scan('tabraft/measure/')).length")
+        .await?;
     tab.shows_numbers("measure-repairs", &down).await?;
     tab.press("measure-start").await?;
     tab.succeeds("measure-told").await?;
@@ -242,7 +243,8 @@ pub async fn a_closed_tab_is_a_trial(case: &Case) -> Result<()> {
         .await?;
     tab.choose("measure-who", "leader").await?;
     tab.press("question-by-hand").await?;
-    tab.until("(await tabraft.scan('measure/')).length").await?;
+    tab.until("(await tabraft.scan('tabraft/measure/')).length")
+        .await?;
     let before = case.browser.windows().await?;
     tab.press("measure-move").await?;
     let other = case.opened_tab(&before).await?;

@@ -24,7 +24,7 @@ struct Figures {
 async fn kinds(tab: &Tab) -> Result<BTreeMap<String, u64>> {
     let count = "const kinds = {};\
                  for (const { op, key } of (await tabraft.history()).operations)\
-                     if (key.startsWith('load/')) kinds[op] = (kinds[op] ?? 0) + 1;\
+                     if (key.startsWith('tabraft/load/')) kinds[op] = (kinds[op] ?? 0) + 1;\
                  return kinds";
     tab.query(count).await
 }
@@ -243,4 +243,24 @@ pub async fn an_early_stop_is_not_lost(case: &Case) -> Result<()> {
     tab.execute(close_early).await?;
     tab.press("load-start").await?;
     tab.until("(await tabraft.loadFigures()).running").await
+}
+
+/// Loads and speed tests write only keys that begin with `tabraft/`, and *Delete them* deletes no others.
+pub async fn a_visitors_keys_stay(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    for key in ["bench/1", "load/1"] {
+        tab.put(key, "mine").await?;
+    }
+    let write = "await tabraft.load({ keys: 5, seconds: 0.3, mix: { put: 80, delete: 20 } });
+        await tabraft.bench({ ops: 10, floor: false });
+        return (await tabraft.scan()).filter(([key]) => !key.startsWith('tabraft/'))";
+    let own = json!([["bench/1", "mine"], ["load/1", "mine"]]);
+    let found = tab.execute(write).await?;
+    ensure!(found == own, "{found}");
+    tab.press("delete-test-keys").await?;
+    tab.until("!(await tabraft.scan('tabraft/')).length")
+        .await?;
+    let found = tab.call("scan", json!([])).await?;
+    ensure!(found == own, "{found}");
+    Ok(())
 }

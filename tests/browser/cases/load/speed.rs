@@ -82,7 +82,7 @@ pub async fn bench(case: &Case) -> Result<()> {
     // The page also draws what was measured from the console.
     tab.until("the('speed-bars')?.tBodies[0].rows.length === 3")
         .await?;
-    let value = tab.get("bench/299").await?;
+    let value = tab.get("tabraft/bench/299").await?;
     ensure!(
         value.as_ref().is_some_and(|it| it.len() == 100),
         "{value:?}"

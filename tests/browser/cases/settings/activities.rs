@@ -3,7 +3,7 @@
 use tabraft_browser_tests::prelude::*;
 
 const MEASURE: &str = "harness.row = tabraft.measure(args).catch((error) => error.code)";
-const IS_CLEAN: &str = "!(await tabraft.scan('measure/')).length";
+const IS_CLEAN: &str = "!(await tabraft.scan('tabraft/measure/')).length";
 
 async fn until_stopped(tab: &Tab) -> Result<()> {
     tab.until("(await tabraft.status()).nodes.some((node) => node.state === 'stopped')")
@@ -104,7 +104,7 @@ pub async fn only_one_of_two_rivals_starts(case: &Case) -> Result<()> {
         .run(MEASURE, json!({ "fault": "none", "trials": 100 }))
         .await?;
     second
-        .until("(await tabraft.scan('measure/')).length")
+        .until("(await tabraft.scan('tabraft/measure/')).length")
         .await?;
     second.refuses("bench", json!([]), "BUSY").await?;
     let take_over = second
@@ -151,7 +151,8 @@ pub async fn starting_over_keeps_no_conditions(case: &Case) -> Result<()> {
     let own = tab.settings().await?;
     tab.press("question-0").await?;
     tab.press("restart-cluster").await?;
-    tab.until("(await tabraft.scan('measure/')).length").await?;
+    tab.until("(await tabraft.scan('tabraft/measure/')).length")
+        .await?;
     // In the same turn, because the next row has other conditions.
     tab.until("!(await tabraft.settings()).succession && (window.isOld = true) && !the('confirm-cluster').click()").await?;
     tab.until("!window.isOld && the('badge')").await?;
@@ -163,7 +164,8 @@ pub async fn starting_over_keeps_no_conditions(case: &Case) -> Result<()> {
 pub async fn a_change_ends_a_measurement_and_stays(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     tab.press("question-2").await?;
-    tab.until("(await tabraft.scan('measure/')).length").await?;
+    tab.until("(await tabraft.scan('tabraft/measure/')).length")
+        .await?;
     tab.call("configure", json!([{ "tickMs": 70 }])).await?;
     tab.fails("measure-told", "CONFLICT").await?;
     ensure!(tab.settings().await?["tickMs"] == 70);
@@ -210,7 +212,8 @@ pub async fn keys_are_deleted_once_a_majority_is_back(case: &Case) -> Result<()>
         .open_healthy(3, "&measure=hand,crash,1,200,0,0")
         .await?;
     tab.press("measure-start").await?;
-    tab.until("(await tabraft.scan('measure/')).length").await?;
+    tab.until("(await tabraft.scan('tabraft/measure/')).length")
+        .await?;
     tab.call_each("stop", [1, 2]).await?;
     tab.press("measure-start").await?;
     tab.succeeds("measure-told").await?;
@@ -236,7 +239,7 @@ pub async fn notes_of_released_builds_are_obeyed(case: &Case) -> Result<()> {
         tab.reload().await?;
         tab.healthy(3).await?;
         tab.until(&format!(
-            "(await tabraft.settings()).succession && {IS_CLEAN} && !tabraftExperiments.cutShort()"
+            "(await tabraft.settings()).succession && !(await tabraft.scan('measure/')).length && !tabraftExperiments.cutShort()"
         ))
         .await?;
     }
@@ -265,13 +268,13 @@ pub async fn an_experiment_stores_no_setting(case: &Case) -> Result<()> {
 
 pub async fn test_keys_come_last(case: &Case) -> Result<()> {
     let tab = case.open_healthy(1, "").await?;
-    for key in ["greeting", "bench/mine"] {
+    for key in ["zebra", "bench/1"] {
         tab.put(key, "hello").await?;
     }
     tab.call("bench", json!([{ "ops": 300, "floor": false }]))
         .await?;
     tab.reload().await?;
-    tab.until("/^greeting.*bench\\/mine.*bench\\/\\d/.test(the('recent-keys').textContent)")
+    tab.until("/^bench\\/1.*zebra.*tabraft\\/bench\\/\\d/.test(the('recent-keys').textContent)")
         .await?;
     tab.press("delete-test-keys").await?;
     tab.until("(await tabraft.scan('')).length === 2 && !the('delete-test-keys')")

@@ -21,7 +21,7 @@ use model::experiments::load::test_keys::BENCH;
 use model::settings::activity;
 use model::{ApiError, Update};
 
-/// How many keys it writes: `bench/0` and so on. They stay in the cluster.
+/// How many keys it writes: `tabraft/bench/0` and so on. They stay in the cluster.
 const KEYS: u64 = 1_000;
 /// The timeout of an operation, in milliseconds. It is long because an operation may wait for many
 /// others.

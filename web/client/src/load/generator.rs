@@ -17,7 +17,7 @@ use browser::clock::ticking_ms;
 use model::experiments::load::figures::Meter;
 use model::experiments::load::pacer::Pacer;
 use model::experiments::load::plan::{Operation, Operations, Place, Plan};
-use model::experiments::load::test_keys::{BENCH, LOAD, is_test_key};
+use model::experiments::load::test_keys::{BENCH, LOAD};
 use model::experiments::load::{Figures, OperationKind};
 use model::settings::activity::Kind;
 use model::{ApiError, CallOptions, Code};
@@ -136,10 +136,7 @@ impl LoadGenerator {
         for prefix in [BENCH, LOAD] {
             loop {
                 let pairs = self.data.scan(prefix, DELETES_AT_ONCE, options).await?;
-                let keys = pairs
-                    .iter()
-                    .filter_map(|(key, _)| str::from_utf8(key).ok())
-                    .filter(|key| is_test_key(key));
+                let keys = pairs.iter().filter_map(|(key, _)| str::from_utf8(key).ok());
                 if try_join_all(keys.map(|key| self.data.delete(key, options)))
                     .await?
                     .is_empty()

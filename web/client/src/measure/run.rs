@@ -24,6 +24,7 @@ use browser::deadline::Deadline;
 use browser::random::random_number;
 use model::experiments::fault::{Failure, Target};
 use model::experiments::ledger::writes::Writes;
+use model::experiments::load::test_keys::MEASURE;
 use model::experiments::measure::conditions::Conditions;
 use model::experiments::measure::plan::{Plan, Planned};
 use model::experiments::measure::row::{Discarded, Ending, Row};
@@ -90,7 +91,7 @@ impl<'a> Run<'a> {
                 _ = sleeper.send(queued_ms);
             }
         });
-        let prefix = format!("measure/{:08x}/", random_number() as u32);
+        let prefix = format!("{MEASURE}{:08x}/", random_number() as u32);
         Ok(Self {
             measure,
             control,

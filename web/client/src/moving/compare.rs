@@ -16,6 +16,7 @@ use browser::deadline::Deadline;
 use browser::random::random_number;
 use model::api::speed::Figures;
 use model::experiments::load::plan::{Operations, Plan};
+use model::experiments::load::test_keys::BESIDE;
 use model::experiments::load::{Mix, OperationKind};
 use model::settings::activity;
 use model::{ApiError, CallOptions, Code};
@@ -90,7 +91,7 @@ impl Moving {
             seconds: None,
         };
         plan.check()?;
-        let prefix = format!("beside/{:016x}/", random_number());
+        let prefix = format!("{BESIDE}{:016x}/", random_number());
         let operations = RefCell::new(Operations::new(plan, &prefix));
         let one = async |_| {
             let (place, operation) = operations.borrow_mut().deal();

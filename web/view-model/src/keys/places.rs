@@ -75,11 +75,16 @@ mod tests {
 
     #[test]
     fn a_new_key_waits_if_it_would_move_the_test_keys() {
-        let before = sorted(&["bench/1", "a"]);
-        assert_eq!(before.test_keys, ["bench/1"]);
-        let held = before.follow_without_moving(&sorted(&["b", "bench/2", "bench/1", "a"]));
+        let before = sorted(&["tabraft/bench/1", "a"]);
+        assert_eq!(before.test_keys, ["tabraft/bench/1"]);
+        let held = before.follow_without_moving(&sorted(&[
+            "b",
+            "tabraft/bench/2",
+            "tabraft/bench/1",
+            "a",
+        ]));
         assert_eq!(held.keys, ["a"]);
-        assert_eq!(held.test_keys, ["bench/1", "bench/2"]);
+        assert_eq!(held.test_keys, ["tabraft/bench/1", "tabraft/bench/2"]);
         let held = held.follow_without_moving(&sorted(&["b", "a"]));
         assert_eq!(held, sorted(&["a", "b"]));
     }

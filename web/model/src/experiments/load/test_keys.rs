@@ -1,18 +1,19 @@
-//! The keys that loads and speed tests leave in the cluster.
+//! The prefixes of the keys that loads, speed tests and measurements write. All begin with `tabraft/`, which is reserved for
+//! the page's own keys, so these activities never change or delete a visitor's key.
 
 use tabraft::node::Node;
 
-/// Each is followed by a number.
-pub const LOAD: &str = "load/";
-pub const BENCH: &str = "bench/";
-/// How many other keys are looked for behind them.
+pub const LOAD: &str = "tabraft/load/";
+pub const BENCH: &str = "tabraft/bench/";
+/// A measurement and a comparison with etcd delete their keys when they end.
+pub const MEASURE: &str = "tabraft/measure/";
+pub const BESIDE: &str = "tabraft/beside/";
+/// How many other keys are looked for behind the test keys.
 pub const OTHERS_MAX: usize = 24;
 
+/// Whether a load or a speed test has left this key in the cluster.
 pub fn is_test_key(key: &str) -> bool {
-    let number = key.strip_prefix(LOAD).or(key.strip_prefix(BENCH));
-    number.is_some_and(|number| {
-        !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit())
-    })
+    key.starts_with(LOAD) || key.starts_with(BENCH)
 }
 
 /// Some of a node's other keys. A scan has no way to skip the test keys.

@@ -154,7 +154,7 @@ fn Fields(draft: Draft) -> impl IntoView {
         </div>
         <p class="hint about">
             "Sends requests until you stop it, and checks that the answers are linearizable. Its keys stay under "
-            <code translate="no">"load/…"</code>
+            <code translate="no">"tabraft/load/…"</code>
         </p>
         <fieldset class="choosers mix">
             <legend>"Share of each operation, in percent"</legend>

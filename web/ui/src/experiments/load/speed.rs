@@ -73,7 +73,7 @@ pub fn Speed(client: Client, measured: RwSignal<Option<(Load, Figures)>>) -> imp
                 </div>
             </div>
             <p class="hint">
-                "Writes keys under "<code translate="no">"bench/…"</code>
+                "Writes keys under "<code translate="no">"tabraft/bench/…"</code>
                 " and compares the speed with IndexedDB alone. "{BUILD}
             </p>
             {move || {
