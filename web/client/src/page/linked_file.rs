@@ -3,7 +3,7 @@
 use js_sys::{ArrayBuffer, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::Response;
+use web_sys::{RequestInit, RequestMode, Response, Url};
 
 use super::saved_file::{TRACE_MAX, too_large};
 use model::{ApiError, Code};
@@ -11,10 +11,20 @@ use model::{ApiError, Code};
 /// The status with which `tabraft show` answers while more is to come.
 const GOES_ON: u16 = 206;
 
+/// Whether a URL, which may be relative to the page, has the page's origin.
+pub fn is_same_origin(url: &str) -> bool {
+    let origins = || {
+        let here = web_sys::window()?.location();
+        let there = Url::new_with_base(url, &here.href().ok()?).ok()?;
+        Some((here.origin().ok()?, there.origin()))
+    };
+    origins().is_some_and(|(here, there)| here == there)
+}
+
 /// What a file has after this many bytes, and whether more will follow.
 ///
 /// # Errors
-/// `BROWSER` if there is no such file; `BAD_FILE` if it is too large.
+/// `BROWSER` if the page's origin has no such file; `BAD_FILE` if it is too large.
 pub async fn part(path: &str, from: usize) -> Result<(Vec<u8>, bool), ApiError> {
     let failed = |error: JsValue| {
         let what = format!("“{path}” could not be read");
@@ -26,7 +36,13 @@ pub async fn part(path: &str, from: usize) -> Result<(Vec<u8>, bool), ApiError> 
         0 => path.to_owned(),
         from => format!("{path}?from={from}"),
     };
-    let response = JsFuture::from(window.fetch_with_str(&address))
+    if !is_same_origin(&address) {
+        return Err(failed("it is not on this page's server".into()));
+    }
+    // In this mode, the browser also refuses a redirect to another origin.
+    let options = RequestInit::new();
+    options.set_mode(RequestMode::SameOrigin);
+    let response = JsFuture::from(window.fetch_with_str_and_init(&address, &options))
         .await
         .map_err(failed)?;
     let response: Response = response.unchecked_into();

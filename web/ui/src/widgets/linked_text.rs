@@ -1,5 +1,6 @@
 //! Makes the addresses of this site in the page's sentences clickable.
 
+use client::page::linked_file::is_same_origin;
 use leptos::prelude::*;
 use view_model::text::bidi::isolated;
 
@@ -13,7 +14,7 @@ pub fn linked(sentence: &str) -> AnyView {
     let words = sentence.split_inclusive(' ').map(|word| {
         let address = word.trim_end_matches([' ', '.', ',', ')']).to_owned();
         let rest = word[address.len()..].to_owned();
-        match address.starts_with(&origin) {
+        match address.starts_with(&origin) && is_same_origin(&address) {
             true => {
                 let to = address.clone();
                 view! {
