@@ -1,7 +1,7 @@
 //! Asks the browser to keep this site's data.
 //!
 //! Unless a site asks for persistent storage, the browser may delete all its databases when the disk is
-//! nearly full. Firefox then asks the user. So the page asks only after the user has written something, and
+//! nearly full. Firefox then asks the user. So the page asks only when the user has something to lose, and
 //! not again for a while. It does ask again later, because Chromium and Safari decide by how much a site is
 //! used, and that changes.
 
@@ -25,8 +25,6 @@ extern "C" {
 
 /// How long to wait before asking again, in milliseconds: one week.
 const ASK_EVERY_MS: f64 = 7.0 * 24.0 * 3_600_000.0;
-/// Prefixes of keys that experiments, loads and benchmarks write. These can be written again.
-const MADE_UP: [&str; 4] = ["experiment/", "endurance/", "load/", "bench/"];
 
 thread_local! {
     /// Whether this page needn't ask any more.
@@ -61,12 +59,12 @@ impl Keeping {
         match self {
             Self::Kept => "The browser keeps the data until you delete it.",
             Self::MayGo => {
-                "The browser may delete the data when the disk is nearly full. Snapshots that you \
+                "The browser may delete the data when the disk is nearly full. Backups that you \
                  saved as files are safe."
             }
             Self::GoesUnvisited => {
                 "The browser deletes the data seven days after your last click or key press here, even if \
-                 the tab stays open. Snapshots that you saved as files are safe."
+                 the tab stays open. Backups that you saved as files are safe."
             }
         }
     }
@@ -79,9 +77,9 @@ async fn answers_yes(asked: Result<Promise, JsValue>) -> bool {
     answer.is_ok_and(|it| it.is_truthy())
 }
 
-/// Whether to ask the browser now that this key was written. True at most once per page.
-pub fn is_due(key: &str) -> bool {
-    !MADE_UP.iter().any(|it| key.starts_with(it)) && !DONE.replace(true)
+/// Whether to ask the browser now. True at most once per page.
+pub fn is_due() -> bool {
+    !DONE.replace(true)
 }
 
 /// Asks the browser to keep the data, unless it already does or was asked recently. Returns whether it has

@@ -19,6 +19,7 @@
 //! - [`time`]: the time of a simulated cluster
 //! - [`data`]: reads and writes, and the linearizability checker
 //! - `requests`, `tabs` and `workers`: messages to nodes, to other tabs and to this tab's workers
+//! - `keeping`: asks the browser for persistent storage
 //! - [`state`]: what views show besides the status: notices, events, progress and settings
 //! - [`page`]: the page's address, its files and the data that it keeps
 
@@ -29,6 +30,7 @@ pub mod control;
 pub mod data;
 pub mod error;
 pub mod experiments;
+mod keeping;
 pub mod kinds;
 pub mod load;
 pub mod measure;

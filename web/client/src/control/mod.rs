@@ -6,12 +6,14 @@
 //! - `local`: the nodes that this tab hosts; `deaths` and `revival`: restarts those that died
 //! - `ends`: records when nodes end; `recent`: passes the record to new tabs
 //! - `held_writes`: makes writes wait while the disks are copied
+//! - `arrived_data`: asks for persistent storage after a restore, and in a room
 //! - `backend`: where kinds of cluster differ
 //!
 //! `messages.rs` passes each message from a tab or a worker to its handle, and `store.rs` sends
 //! reads and writes.
 
 pub mod archive;
+mod arrived_data;
 pub(crate) mod backend;
 pub mod counter;
 mod deaths;
@@ -146,6 +148,7 @@ impl Control {
             .listen(Box::new(|id, event| control.on_worker_event(id, event)));
         peers.set_record_listener(Box::new(|renamed| control.on_record(renamed)));
         peers.set_revival_listener(Box::new(|input| control.reviver.on_peers(input)));
+        arrived_data::watch(peers);
         control
     }
 

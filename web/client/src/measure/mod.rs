@@ -18,6 +18,7 @@ use self::run::Run;
 use crate::activities::Activities;
 use crate::control::Control;
 use crate::data::Data;
+use crate::keeping;
 use crate::state::PageState;
 use model::cluster::membership::Goal;
 use model::experiments::measure::plan::Plan;
@@ -108,6 +109,9 @@ impl Measure {
                 .await
         };
         let rows = rows.await;
+        if self.progress().is_some_and(|progress| progress.done > 0) {
+            keeping::ask(self.page);
+        }
         self.set_progress(None);
         rows
     }
