@@ -19,9 +19,8 @@ use wasm_bindgen_futures::spawn_local;
 use self::checked_store::CheckedStore;
 use self::checker::Checker;
 use self::store::{Pair, Store, Watch};
+use crate::keeping;
 use crate::state::PageState;
-use browser::persistence;
-use model::protocol::storage_keys::local;
 use model::{ApiError, CallOptions, Update, Written};
 
 /// How often to check new operations, in milliseconds.
@@ -80,6 +79,8 @@ impl Data {
 
     async fn store_to_write(&self, key: &str) -> Result<&CheckedStore, ApiError> {
         let store = self.store().await?;
+        // Even a write that times out may be stored.
+        keeping::ask_for_key(self.page, key);
         if let Some(first) = self.before_write.get().and_then(|hook| hook(key)) {
             first.await?;
         }
@@ -151,16 +152,7 @@ impl Data {
         self.last_written.borrow().clone()
     }
 
-    /// Also asks the browser to keep the data, once there is something to lose.
     fn on_written(&self, key: &str) {
         key.clone_into(&mut self.last_written.borrow_mut());
-        if self.page.capabilities.disks && persistence::is_due(key) {
-            let updates = self.page.updates;
-            spawn_local(async {
-                if persistence::ask(local::ASKED_TO_KEEP).await {
-                    updates.publish(Update::Kept);
-                }
-            });
-        }
     }
 }
