@@ -23,7 +23,7 @@ pub struct Answer {
 }
 
 impl Answer {
-    /// `earlier` are the rows of all older comparisons, newest first.
+    /// `earlier` are the rows of older comparisons, newest first.
     pub fn new(rows: &[Row], earlier: &[Row]) -> Self {
         let mut answer = Self::default();
         let counted = Vec::from_iter(rows.iter().filter(|row| row.counted().next().is_some()));

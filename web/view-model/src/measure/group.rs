@@ -4,6 +4,9 @@ use super::answer::Answer;
 use super::words;
 use model::experiments::measure::row::{Ending, Row};
 
+/// How many earlier rows an answer searches for a similar one. Without a limit, the time would grow with the square of the rows.
+const EARLIER_MAX: usize = 100;
+
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Group {
     /// When it began.
@@ -18,11 +21,18 @@ pub struct Group {
 
 impl Group {
     /// `rows` are those of the newest comparison first.
-    pub fn all(mut rows: &[Row]) -> Vec<Self> {
-        let runs = rows.chunk_by(|a, b| a.started_ms == b.started_ms);
+    pub fn all(rows: &[Row]) -> Vec<Self> {
+        Self::newest(rows, usize::MAX)
+    }
+
+    /// The first `count` of [`Self::all`].
+    pub fn newest(mut rows: &[Row], count: usize) -> Vec<Self> {
+        let runs = rows
+            .chunk_by(|a, b| a.started_ms == b.started_ms)
+            .take(count);
         runs.map(|own| {
             rows = &rows[own.len()..];
-            Self::new(own, rows)
+            Self::new(own, &rows[..rows.len().min(EARLIER_MAX)])
         })
         .collect()
     }

@@ -16,6 +16,9 @@ use model::label;
 use view_model::measure::files;
 use view_model::measure::group::Group;
 
+/// How many comparisons are shown at first, and added by each press. They are worked out again after every trial.
+const PAGE: usize = 10;
+
 #[component]
 pub fn Results(measuring: Measuring) -> impl IntoView {
     let changed = Trigger::new();
@@ -26,7 +29,13 @@ pub fn Results(measuring: Measuring) -> impl IntoView {
         measuring.progress.track();
         rows::list()
     });
-    let groups = Memo::new(move |_| Group::all(&all.read()));
+    let count = RwSignal::new(PAGE);
+    let groups = Memo::new(move |_| Group::newest(&all.read(), count.get()));
+    let has_older = move || {
+        let shown: usize = groups.read().iter().map(|group| group.rows.len()).sum();
+        shown < all.read().len()
+    };
+    let all_groups = Signal::derive(move || Group::all(&all.read()));
     let runs = Memo::new(move |_| measuring.runs());
     keep_in_view(runs);
     let delete = Callback::new(move |id| {
@@ -53,8 +62,16 @@ pub fn Results(measuring: Measuring) -> impl IntoView {
                 <Comparison id groups measuring delete />
             </For>
             <div class="all-runs" hidden=is_empty>
+                <button
+                    type="button"
+                    data-testid="older-rows"
+                    hidden=move || !has_older()
+                    on:click=move |_| count.update(|count| *count += PAGE)
+                >
+                    "Show older results"
+                </button>
                 <Show when=move || groups.read().get(1).is_some()>
-                    <Save label="Save all results as" hook="save-all" groups />
+                    <Save label="Save all results as" hook="save-all" groups=all_groups />
                 </Show>
                 <button
                     class="quiet"
@@ -147,7 +164,7 @@ fn Comparison(
             </div>
             <Show when=move || is_open.get()>
                 <RowTable group runs delete>
-                    <Save label="Save as" hook="save" groups=Memo::new(move |_| vec![group.get()]) />
+                    <Save label="Save as" hook="save" groups=Signal::derive(move || vec![group.get()]) />
                 </RowTable>
             </Show>
         </article>
@@ -155,7 +172,7 @@ fn Comparison(
 }
 
 #[component]
-fn Save(label: &'static str, hook: &'static str, groups: Memo<Vec<Group>>) -> impl IntoView {
+fn Save(label: &'static str, hook: &'static str, groups: Signal<Vec<Group>>) -> impl IntoView {
     let action = ActionStatus::passing();
     let button =
         move |name: &'static str, extension: &'static str, write: fn(&[Group]) -> String| {
