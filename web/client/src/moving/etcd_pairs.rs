@@ -4,6 +4,7 @@ use super::{REQUEST_MS, retry};
 use crate::data::store::Pair;
 use etcd::{Etcd, Keys};
 use gloo_timers::future::TimeoutFuture;
+use model::experiments::measure::temporary_keys::is_temporary;
 use model::{ApiError, CallOptions, Code};
 
 /// The maximum number of pairs in the first answer, and in any other.
@@ -14,7 +15,7 @@ const PAGE_BYTES: usize = 2 << 20;
 /// How often to start over because etcd has deleted the revision that was being read.
 const COMPACTIONS_MAX: u32 = 5;
 
-/// Returns the pairs and their revision.
+/// Returns the pairs, except temporary ones, and their revision.
 ///
 /// # Errors
 /// etcd's. A member that doesn't answer gets some seconds to come back. `COMPACTED` if revisions
@@ -70,7 +71,7 @@ async fn read_once(etcd: &Etcd, prefix: &str) -> Result<(Vec<Pair>, u64), ApiErr
             .unwrap_or(PAGE_MAX)
             .clamp(1, PAGE_MAX);
         let last = page.pairs.last().map(|(key, _)| key.clone());
-        pairs.extend(page.pairs);
+        pairs.extend(page.pairs.into_iter().filter(|(key, _)| !is_temporary(key)));
         match (page.more, last) {
             (true, Some(last)) => keys = keys.after(&last),
             _ => return Ok((pairs, page.revision)),

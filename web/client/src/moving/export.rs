@@ -10,6 +10,7 @@ use crate::data::store::Pair;
 use browser::deadline::Deadline;
 use etcd::{Etcd, Keys, Txn};
 use model::experiments::difference::{Due, batches, conflict, difference};
+use model::experiments::measure::temporary_keys::is_temporary;
 use model::{ApiError, CallOptions, Code};
 
 /// How many transactions are in flight.
@@ -57,7 +58,7 @@ impl Moving {
         })
     }
 
-    /// All acknowledged pairs, and the index of that state.
+    /// All acknowledged pairs except temporary ones, and the index of that state.
     pub(super) async fn pairs_of_tabs(
         &self,
         prefix: &str,
@@ -67,6 +68,7 @@ impl Moving {
         self.page.ready().await?;
         let state = self.snapshots.state_of_leader(deadline).await?;
         let pairs = state.store.scan(prefix, usize::MAX).into_iter();
+        let pairs = pairs.filter(|(key, _)| !is_temporary(key.as_bytes()));
         Ok((pairs.map(|(k, v)| (k.into(), v)).collect(), state.index))
     }
 }

@@ -5,6 +5,7 @@ pub mod conditions;
 pub mod plan;
 pub mod repairs;
 pub mod row;
+pub mod temporary_keys;
 pub mod trace;
 pub mod trial;
 pub mod undo;
