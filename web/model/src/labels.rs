@@ -53,8 +53,8 @@ macro_rules! label {
     (restore) => {
         "Restore"
     };
-    (save_snapshot) => {
-        "Save snapshot"
+    (save_backup) => {
+        "Save backup"
     };
     (settings) => {
         "Settings"

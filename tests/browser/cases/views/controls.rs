@@ -86,9 +86,6 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     let restored = case.open("main-again", query).await?;
     restored.healthy(3).await?;
     restored.ensure_value("cherry", "ripe").await?;
-    // Restoring under the same name again is refused, and the page says why.
-    tab.press("restore-go").await?;
-    tab.fails("restore-told", "CLUSTER_EXISTS").await?;
 
     tab.put("after all", "1").await?;
     tab.agreement(3).await?;
@@ -98,7 +95,7 @@ pub async fn from_the_page(case: &Case) -> Result<()> {
     Ok(())
 }
 
-/// Clicks the button that saves a snapshot, and returns the file.
+/// Clicks the button that saves a backup, and returns the file.
 async fn save(case: &Case, tab: &Tab) -> Result<PathBuf> {
     let folder = case.folder().join("downloads");
     std::fs::create_dir_all(&folder)?;

@@ -116,7 +116,7 @@ impl Control {
         Ok(newest)
     }
 
-    async fn replace_all(
+    pub(super) async fn replace_all(
         &'static self,
         replace: impl Future<Output = Result<ClusterRecord, RegistryError>>,
     ) -> Result<ClusterRecord, ApiError> {

@@ -76,7 +76,7 @@ pub async fn is_of(file: &Blob, kind: Kind) -> Result<bool, ApiError> {
     Ok(head.starts_with(MAGIC) && head.get(MAGIC.len()) == Some(&(kind as u8)))
 }
 
-async fn slice(file: &Blob, from: f64, to: f64) -> Result<Vec<u8>, ApiError> {
+pub(crate) async fn slice(file: &Blob, from: f64, to: f64) -> Result<Vec<u8>, ApiError> {
     let failed = crate::error::browser_error("The file could not be read");
     let part = file.slice_with_f64_and_f64(from, to).map_err(failed)?;
     let buffer = JsFuture::from(part.array_buffer()).await.map_err(failed)?;
@@ -151,7 +151,7 @@ fn kind_in_words(kind: u8) -> &'static str {
         (Kind::Record, "a record of a write-ahead log"),
         (Kind::Snapshot, "a snapshot from a node's own disk"),
         (Kind::Envelope, "a message between nodes"),
-        (Kind::Backup, "a snapshot that was saved as a file"),
+        (Kind::Backup, "a backup"),
         (Kind::Run, "a recording"),
         (
             Kind::Simulation,
@@ -189,11 +189,7 @@ mod tests {
             (with(0, b'X'), 900.0, "The file is not a"),
             (with(4, 1), 900.0, "a record of a write-ahead log"),
             (with(4, 2), 900.0, "from a node's own disk"),
-            (
-                with(4, 5),
-                900.0,
-                "is a recording, not a snapshot that was saved",
-            ),
+            (with(4, 5), 900.0, "is a recording, not a backup"),
             (with(4, 9), 900.0, "unknown kind"),
             (with(11, 0xff), 900.0, "too large"),
             (backup[..16].to_vec(), 17.0, "cut short: it has 17 of"),
@@ -204,8 +200,7 @@ mod tests {
             assert!(sentence.ends_with("Nothing was changed."), "{sentence}");
         }
         let sentence = told(Kind::Run, &backup, backup.len() as f64);
-        let wanted =
-            "The file is a snapshot that was saved as a file, not a recording. Use Restore";
+        let wanted = "The file is a backup, not a recording. Use Restore";
         assert!(sentence.starts_with(wanted), "{sentence}");
     }
 }

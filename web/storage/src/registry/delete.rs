@@ -30,14 +30,7 @@ pub async fn start_over(
     let registry = Registry::open(cluster).await?;
     let old = registry.read_unless_replaced(identity).await?;
     if old.is_some() {
-        ledger::change(cluster, identity, &Ledger::reset).await?;
-        ledger::change(cluster, identity, &|writes| *writes = Writes::default()).await?;
-        ledger::change(cluster, identity, &|deaths| *deaths = Deaths::default()).await?;
-        ledger::change(cluster, identity, &|undo| *undo = Undo::default()).await?;
-        ledger::change(cluster, identity, &|note| {
-            *note = ledger::Experiment::default()
-        })
-        .await?;
+        reset_ledgers(cluster, identity).await?;
     }
     // The databases stay, because their epochs fence off hosts in frozen tabs.
     for node in stored_nodes(cluster).await {
@@ -53,6 +46,19 @@ pub async fn start_over(
     registry
         .change(|record| Ok(record.insert(new).clone()))
         .await
+}
+
+/// Forgets what the counter, measurements and experiments have noted about the cluster's keys.
+pub(super) async fn reset_ledgers(cluster: &str, identity: u64) -> Result<(), RegistryError> {
+    ledger::change(cluster, identity, &Ledger::reset).await?;
+    ledger::change(cluster, identity, &|writes| *writes = Writes::default()).await?;
+    ledger::change(cluster, identity, &|deaths| *deaths = Deaths::default()).await?;
+    ledger::change(cluster, identity, &|undo| *undo = Undo::default()).await?;
+    ledger::change(cluster, identity, &|note| {
+        *note = ledger::Experiment::default()
+    })
+    .await?;
+    Ok(())
 }
 
 /// Deletes all databases of a cluster that no tab has open.

@@ -6,6 +6,7 @@
 //! - [`remote`]: a record that a server keeps
 //! - `delete`: deletes a cluster, or starts it over
 //! - `repair`: what to do if a part of a cluster is gone
+//! - `vacate`: frees the name of a cluster that has no keys
 //!
 //! A tab can end between any two steps here, and two tabs can run them at once. Each step is one strict
 //! transaction, so it happens completely or not at all, and every change reads and writes the record in the
@@ -27,6 +28,7 @@ pub mod members;
 pub mod record;
 pub mod remote;
 mod repair;
+mod vacate;
 
 pub use create::{create_restored, discard_restore, open_or_create};
 pub use delete::{delete, delete_replaced, start_over};
@@ -35,6 +37,7 @@ pub use members::{
 };
 pub use record::ClusterRecord;
 pub use repair::replace_all;
+pub use vacate::vacate;
 
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum RegistryError {

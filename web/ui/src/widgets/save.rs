@@ -1,4 +1,4 @@
-//! Saves a snapshot, a history, a run or a picture as a file.
+//! Saves a backup, a history, a run or a picture as a file.
 
 use std::time::Duration;
 

@@ -1,18 +1,19 @@
-//! Takes snapshots, and saves them as files.
+//! Takes snapshots, and saves backups.
 //!
 //! `backup.rs` reads the state that is saved, and `restore.rs` makes a new cluster from such a
 //! file. `replace_all.rs` continues with what is left after most nodes have lost their data.
 
 mod backup;
-
 mod restore;
 
+pub use self::restore::default_nodes;
 use super::members::Members;
 use super::nodes::Nodes;
 use super::peers::Peers;
 use crate::page::download::Download;
 use browser::deadline::Deadline;
 use model::ApiError;
+use model::experiments::measure::temporary_keys;
 
 /// The default timeout of a snapshot, in milliseconds.
 pub const TIMEOUT_MS: f64 = 15_000.0;
@@ -24,7 +25,7 @@ pub struct Snapshots {
     pub(super) members: &'static Members,
 }
 
-/// A snapshot as a file.
+/// A cluster's keys and values as a file.
 pub struct Backup {
     pub file: Download,
     pub index: u64,
@@ -40,21 +41,23 @@ impl Snapshots {
     }
 
     /// The state as a file. By default it is the leader's, confirmed by a quorum, so it has every
-    /// acknowledged write. With `node` it is that node's state, whether it runs or not.
+    /// acknowledged write. With `node` it is that node's state, whether it runs or not. It lacks
+    /// the [`temporary_keys`] of a measurement.
     ///
     /// Fails with `NO_QUORUM`, `NOTHING_STORED`, `DAMAGED` or `TIMEOUT`.
     pub async fn export(self, node: Option<u64>, timeout_ms: f64) -> Result<Backup, ApiError> {
         let (page, deadline) = (self.peers.page, Deadline::after(timeout_ms));
-        page.check_offered(page.capabilities.disks, "Saving a snapshot")?;
-        let _work = page.progress.begin("Taking a snapshot");
+        page.check_offered(page.capabilities.disks, "Saving a backup")?;
+        let _work = page.progress.begin("Reading the data");
         self.peers.refresh().await?;
-        let state = match node {
+        let mut state = match node {
             Some(id) => self.state_of_node(id, deadline).await?,
             None => {
                 self.peers.state().check_quorum("to confirm the state")?;
                 self.state_of_leader(deadline).await?
             }
         };
+        temporary_keys::remove(&mut state.store);
         page.progress.show("Making the file", None).await;
         let name = format!("tabraft-{}-{}.tbrf", page.name, state.index);
         let file = Download::new(name, &state.encode_backup())?;

@@ -1,26 +1,35 @@
-//! Makes a new cluster from a file.
+//! Makes a new cluster from a backup.
 
 use tabraft::frame::Kind;
 use tabraft::wal::Snapshot;
+use tabraft::wal::snapshot::Outline;
+use tabraft::wire::Membership;
 use web_sys::Blob;
 
-use super::Snapshots;
+use crate::control::Control;
+use crate::keeping;
 use crate::page::saved_file::{self, bad_file};
-use crate::page::{address, lost_cluster, stored_settings};
+use crate::page::{address, clusters, lost_cluster, stored_settings};
 use model::api::status::NODES_MAX;
 use model::settings::cluster_name;
 use model::{ApiError, Change, Restored};
-use storage::registry;
+use storage::registry::{self, RegistryError};
 
-impl Snapshots {
-    /// Makes a new cluster from a file. It has its own identity. By default, `nodes` and `archive` are as in this
-    /// page's settings. This cluster stays as it is.
+/// How many bytes at the beginning of a backup are enough for its list of members.
+const OUTLINE_BYTES: f64 = 4_096.0;
+
+impl Control {
+    /// Makes a new cluster from a backup. It has its own identity. By default, it has as many `nodes` as the backup has
+    /// voters, and an `archive` if this cluster has one.
+    ///
+    /// It takes the place of a cluster of the same name only if that has no keys. If that is this page's cluster, all its
+    /// tabs reload.
     ///
     /// # Errors
-    /// `BAD_ARGUMENT`; `BAD_FILE` with what is wrong; `CLUSTER_EXISTS`. In these cases, nothing is
+    /// `BAD_ARGUMENT`; `BAD_FILE` with what is wrong; `CLUSTER_EXISTS`. In these cases, no data is
     /// changed.
-    pub async fn restore(
-        self,
+    pub async fn restore_backup(
+        &'static self,
         file: Blob,
         cluster: &str,
         nodes: Option<u64>,
@@ -31,15 +40,15 @@ impl Snapshots {
         let cluster = cluster_name(cluster).map_err(|wanted| {
             ApiError::bad_argument(format!("The new cluster's name must be {wanted}."))
         })?;
-        let nodes = nodes.unwrap_or(page.settings().nodes);
-        if !(1..=NODES_MAX).contains(&nodes) {
+        if nodes.is_some_and(|nodes| !(1..=NODES_MAX).contains(&nodes)) {
             let wanted = format!("nodes must be a whole number from 1 to {NODES_MAX}.");
             return Err(ApiError::bad_argument(wanted));
         }
         let archive = archive.unwrap_or(page.settings().archive);
         let found = registry::find(&cluster).await?;
-        if found.is_some_and(|record| record.complete || !record.restoring) {
-            return Err(registry::RegistryError::ClusterExists.into());
+        let is_taken = found.is_some_and(|record| record.complete || !record.restoring);
+        if is_taken && self.is_in_use(&cluster).await? {
+            return Err(RegistryError::ClusterExists.into());
         }
         let _work = page.progress.begin("Reading the file");
         let tell = async |done| page.progress.show("Reading the file", Some(done)).await;
@@ -48,13 +57,29 @@ impl Snapshots {
         let backup = Snapshot::decode_backup(&bytes)
             .map_err(|error| bad_file(Kind::Backup, &error, bytes.len() as f64))?;
         drop(bytes);
+        let nodes = nodes.unwrap_or(nodes_for(&backup.membership));
 
         let progress = move |done: u64, of: u64| {
             let what = format!("Writing node {} of {of}", (done + 1).min(of));
             page.progress
                 .set(what, Some(done as f64 / of.max(1) as f64));
         };
-        let record = registry::create_restored(&cluster, nodes, archive, &backup, progress).await?;
+        let create = async {
+            if is_taken {
+                registry::vacate(&cluster).await?;
+                clusters::forget_experiments(&cluster);
+            }
+            registry::create_restored(&cluster, nodes, archive, &backup, progress).await
+        };
+        let record = if is_taken && cluster == page.name {
+            self.replace_all(create).await?
+        } else {
+            let record = create.await?;
+            for (key, _) in backup.store.last_written_first() {
+                keeping::ask_for_key(page, key);
+            }
+            record
+        };
         lost_cluster::remember(&cluster, record.identity);
         stored_settings::store(
             &cluster,
@@ -68,4 +93,25 @@ impl Snapshots {
             keys: backup.store.len() as u64,
         })
     }
+
+    /// Whether an existing cluster must be left alone, as far as this page can tell without stopping its nodes.
+    async fn is_in_use(&self, cluster: &str) -> Result<bool, ApiError> {
+        if cluster != self.peers.page.name {
+            return Ok(clusters::open_tabs(cluster).await? > 0);
+        }
+        self.peers.refresh().await?;
+        Ok(self.status().nodes.iter().any(|node| node.keys > 0))
+    }
+}
+
+/// How many nodes a restore of this file gets by default. It reads only the file's beginning, and doesn't check it.
+pub async fn default_nodes(file: &Blob) -> Option<u64> {
+    let beginning = saved_file::slice(file, 0.0, OUTLINE_BYTES).await.ok()?;
+    let is_backup = saved_file::is_of(file, Kind::Backup).await.ok()?;
+    let outline = Outline::new(&beginning).filter(|_| is_backup)?;
+    Some(nodes_for(&outline.membership))
+}
+
+fn nodes_for(membership: &Membership) -> u64 {
+    (membership.voters.len() as u64).clamp(1, NODES_MAX)
 }

@@ -32,7 +32,7 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
     view! {
         <div class="item" role="group" aria-labelledby="data-title">
             <h3 id="data-title">"The data"</h3>
-            <p class="hint">"Saves all keys and values as a file."</p>
+            <p class="hint">"A backup is a file with all keys and values."</p>
             <div class="acts">
                 <button
                     type="button"
@@ -40,7 +40,7 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
                     aria-disabled=move || action.disabled()
                     on:click=move |_| action.run(save::save(client.cluster(), None))
                 >
-                    {label!(save_snapshot)}
+                    {label!(save_backup)}
                 </button>
             </div>
             <ActionMessage action hook="cluster-told" />

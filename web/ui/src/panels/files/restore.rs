@@ -1,4 +1,4 @@
-//! The form that creates a new cluster from a saved snapshot.
+//! The form that creates a new cluster from a backup.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -8,9 +8,10 @@ use leptos::web_sys::SubmitEvent;
 use super::open::files_of;
 use crate::state::live::Client;
 use crate::widgets::action::{ActionMessage, ActionStatus, Said};
+use client::control::snapshots::default_nodes;
 use model::api::status::NODES_MAX;
-use model::label;
 use model::settings::cluster_name;
+use model::{Code, Restored, label};
 use view_model::text::figures;
 use view_model::text::number::{self, COUNT};
 
@@ -20,7 +21,11 @@ pub fn Restore(client: Client) -> impl IntoView {
     let file = NodeRef::<html::Input>::new();
     let settings = client.cluster().page.settings();
     let name = RwSignal::new(format!("{}-restored", settings.cluster));
-    let nodes = RwSignal::new(settings.nodes.to_string());
+    // The number of nodes is that of the chosen backup, until the visitor types another one.
+    let typed_nodes = RwSignal::new(None::<String>);
+    let proposed_nodes = RwSignal::new(None::<u64>);
+    // The last success, for as long as the form is unchanged.
+    let last = StoredValue::new(None::<Restored>);
     let archive = RwSignal::new(settings.archive);
     // The cluster's record decides, not the address.
     let page = client.cluster().page;
@@ -29,15 +34,27 @@ pub fn Restore(client: Client) -> impl IntoView {
         archive.try_set(page.settings().archive);
     });
 
+    let chosen = move || {
+        file.get_untracked()
+            .and_then(|input| files_of(&input).pop())
+    };
+    let propose = move |_| {
+        proposed_nodes.set(None);
+        spawn_local(async move {
+            if let Some(chosen) = chosen() {
+                proposed_nodes.try_set(default_nodes(&chosen).await);
+            }
+        });
+    };
     let go = move |event: SubmitEvent| {
         event.prevent_default();
-        let chosen = file
-            .get_untracked()
-            .and_then(|input| files_of(&input).pop());
-        let Some(chosen) = chosen else {
+        if untrack(|| action.is_waiting()) {
+            return;
+        }
+        let Some(chosen) = chosen() else {
             return action.refuse(concat!(
                 "Choose a file that “",
-                label!(save_snapshot),
+                label!(save_backup),
                 "” created."
             ));
         };
@@ -45,40 +62,51 @@ pub fn Restore(client: Client) -> impl IntoView {
             Ok(name) => name,
             Err(wanted) => return action.refuse(format!("The name must be {wanted}.")),
         };
-        let Ok(count) = number::whole(&nodes.get_untracked(), COUNT, &(1..=NODES_MAX)) else {
+        let typed = typed_nodes.get_untracked();
+        let count = typed.map(|text| number::whole(&text, COUNT, &(1..=NODES_MAX)));
+        let Ok(count) = count.transpose() else {
             return action.refuse(format!(
                 "The number of nodes must be from 1 to {NODES_MAX}."
             ));
         };
         let cluster = client.cluster();
         action.run(async move {
-            let restored = cluster
-                .control()?
-                .snapshots
-                .restore(
-                    chosen.into(),
-                    &name,
-                    Some(count),
-                    Some(archive.get_untracked()),
-                )
-                .await?;
-            let keys = figures::count(restored.keys, "key", "keys");
-            Ok(Said {
-                sentence: format!("Restored: {keys} as of index {}.", restored.index),
-                link: Some((format!("Open cluster {}", restored.cluster), restored.url)),
-                entry: None,
-                next: None,
-                is_unchanged: false,
-            })
+            let archive = Some(archive.get_untracked());
+            let control = cluster.control()?;
+            let result = control
+                .restore_backup(chosen.into(), &name, count, archive)
+                .await;
+            match (result, last.try_get_value().flatten()) {
+                (Ok(restored), _) => {
+                    last.try_set_value(Some(restored.clone()));
+                    Ok(success("Restored", restored))
+                }
+                (Err(error), Some(restored))
+                    if error.code == Code::ClusterExists && restored.cluster == name =>
+                {
+                    Ok(success("This backup was already restored", restored))
+                }
+                (Err(error), _) => Err(error),
+            }
         });
     };
+    let nodes = move || {
+        let proposed = proposed_nodes.get().map(|nodes| nodes.to_string());
+        typed_nodes.get().or(proposed).unwrap_or_default()
+    };
     view! {
-        <form class="restore" on:submit=go autocomplete="off" aria-label="Restore from file">
-            <p class="hint">"Creates a new cluster from a saved snapshot. This one stays as it is."</p>
+        <form
+            class="restore"
+            on:submit=go
+            on:input=move |_| last.set_value(None)
+            autocomplete="off"
+            aria-label="Restore a backup"
+        >
+            <p class="hint">"Creates a cluster from a backup. It never replaces a cluster that has keys."</p>
             <div class="choosers">
                 <label class="grow">
                     <span>"File"</span>
-                    <input type="file" data-testid="restore-file" node_ref=file />
+                    <input type="file" data-testid="restore-file" node_ref=file on:change=propose />
                 </label>
                 <label class="grow">
                     <span>"Name of the new cluster"</span>
@@ -92,7 +120,13 @@ pub fn Restore(client: Client) -> impl IntoView {
                 </label>
                 <label>
                     <span>"Nodes"</span>
-                    <input class="data few" data-testid="restore-nodes" bind:value=nodes inputmode="numeric" />
+                    <input
+                        class="data few"
+                        data-testid="restore-nodes"
+                        prop:value=nodes
+                        on:input=move |event| typed_nodes.set(Some(event_target_value(&event)))
+                        inputmode="numeric"
+                    />
                 </label>
                 <label class="check">
                     <input type="checkbox" data-testid="restore-archive" bind:checked=archive />
@@ -104,5 +138,13 @@ pub fn Restore(client: Client) -> impl IntoView {
             </div>
             <ActionMessage action hook="restore-told" />
         </form>
+    }
+}
+
+fn success(what: &str, restored: Restored) -> Said {
+    let keys = figures::count(restored.keys, "key", "keys");
+    Said {
+        link: Some((format!("Open cluster {}", restored.cluster), restored.url)),
+        ..format!("{what}: {keys} as of index {}.", restored.index).into()
     }
 }

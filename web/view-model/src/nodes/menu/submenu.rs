@@ -57,7 +57,7 @@ impl Submenu {
         match self {
             Self::Partition => "Cut off together with others",
             Self::Disk => "Break its disk",
-            Self::Snapshot => "Take or download a snapshot",
+            Self::Snapshot => "Take a snapshot or a backup",
             Self::Membership => "Remove or replace it",
             Self::State => "Its term, vote and indexes",
         }
@@ -68,7 +68,7 @@ impl Submenu {
         match self {
             Self::Partition => format!("Cut off node {id} with others"),
             Self::Disk => format!("Break node {id}'s disk"),
-            Self::Snapshot => format!("Node {id}'s snapshots"),
+            Self::Snapshot => format!("Node {id}'s snapshots and backups"),
             Self::Membership => format!("Remove or replace node {id}"),
             Self::State => format!("Node {id}'s Raft state"),
         }
