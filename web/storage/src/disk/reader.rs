@@ -230,6 +230,17 @@ pub async fn read_tables(cluster: &str, node: u64) -> Result<Tables, DiskError> 
     }
 }
 
+/// How many bytes a node's records and snapshots have together.
+///
+/// # Errors
+/// As [`open`](super::open).
+pub async fn size(cluster: &str, node: u64) -> Result<u64, DiskError> {
+    match DiskReader::open(cluster, node).await? {
+        Some(reader) => rows::size(&reader.connection).await,
+        None => Ok(0),
+    }
+}
+
 /// Whether a node has no records, or no database.
 ///
 /// # Errors

@@ -126,6 +126,25 @@ pub async fn keys(connection: &Connection, store: &str) -> Result<Vec<u64>, Disk
         .await
 }
 
+/// The length of all rows together, in bytes. Only a few of them are in memory at a time.
+pub async fn size(connection: &Connection) -> Result<u64, DiskError> {
+    let mut bytes = 0;
+    for (store, rows_per_read) in [(WAL, RECORDS_PER_READ), (SNAPSHOTS, SNAPSHOTS_PER_READ)] {
+        for chunk in keys(connection, store)
+            .await?
+            .chunks(rows_per_read as usize)
+        {
+            let range = key(chunk[0])..key(chunk[chunk.len() - 1] + 1);
+            let values = connection.read_at_once([store], |transaction| {
+                request_values(&transaction.object_store(store)?, range.clone())
+            });
+            let values = values.await?.await?;
+            bytes += values.iter().map(|row| row.len() as u64).sum::<u64>();
+        }
+    }
+    Ok(bytes)
+}
+
 /// Reads the records and the newest snapshot for a new host. If `holds` returns true, the rows in `known` are still valid and those that still
 /// exist aren't read again. All requests that don't depend on another result are issued at once.
 pub async fn read(

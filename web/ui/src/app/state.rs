@@ -69,7 +69,7 @@ impl AppState {
             controls,
             guide,
             room,
-            summary: summary::follow(shown, room, is_informed, reports.settings),
+            summary: summary::follow(client, shown, room, is_informed, reports.settings),
             requests: Requests::new(client, shown, live.ledger),
             tab_name: title::follow(client, live),
         }

@@ -101,6 +101,8 @@ pub enum Observation {
     StartingNodes,
     CheckFailed,
     Offline,
+    /// This page has failed to join its cluster. A notice says why.
+    NotOpened,
     /// What etcd or the run of another program says.
     ReportedLeader {
         node: u64,
@@ -284,6 +286,7 @@ impl Observation {
                 "A check of Raft's guarantees has failed, so time has stopped.".to_owned()
             }
             Self::Offline => "This device can't see which nodes run.".to_owned(),
+            Self::NotOpened => "This tab could not open the cluster.".to_owned(),
             Self::ReportedLeader { node, term } => {
                 format!("Node {} leads in term {term}.", name(*node))
             }

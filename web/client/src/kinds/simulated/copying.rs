@@ -3,18 +3,18 @@
 
 use tabraft::wal::Tables;
 
-use crate::control::held_writes;
-use crate::page::address;
+use crate::control::{Control, held_writes};
+use crate::page::{address, window};
 use model::protocol::simulated::CopiedDisk;
 use model::settings::SLOW;
 use model::settings::{Settings, uncopied, volatile};
 use model::{ApiError, Code, FaultyLink, NodeStatus, Role, State, Status};
-use storage::disk::reader::read_tables;
+use storage::disk::reader::{read_tables, size};
 use storage::registry::record;
 
 /// The most data that a copied cluster may have, in bytes. Every jump in time reads all of it
 /// again.
-const BYTES_MAX: usize = 32 << 20;
+const BYTES_MAX: u64 = 32 << 20;
 
 /// How many times to read the disks again until nothing has changed.
 const READINGS_MAX: usize = 50;
@@ -75,6 +75,52 @@ pub fn stopped_copy_link(
     address::with(&parameters)
 }
 
+impl Control {
+    /// Opens a [link to a copy](stopped_copy_link) in a new tab, or else in this one.
+    ///
+    /// # Errors
+    /// `TOO_LARGE`, or those of the storage. Nothing is opened then.
+    pub async fn open_copy(&self, link: &str, in_new_tab: bool) -> Result<(), ApiError> {
+        let cluster = &self.peers.page.name;
+        // Safari opens a tab only before anything else has been waited for. The statuses tell it about most large
+        // clusters, and the copy refuses the others.
+        let status = self.status();
+        let members = status.nodes.iter().filter(|node| node.member);
+        let wal_bytes: u64 = members.map(|node| node.wal_bytes).sum();
+        let must_hurry = in_new_tab && browser::engine::is_webkit() && wal_bytes <= BYTES_MAX;
+        if !must_hurry && let Err(error) = check_size(cluster).await {
+            held_writes::release(cluster).await;
+            return Err(error);
+        }
+        if in_new_tab {
+            window::open(link, "_blank", "noopener").await?;
+        } else {
+            address::open(link);
+        }
+        Ok(())
+    }
+}
+
+async fn check_size(cluster: &str) -> Result<(), ApiError> {
+    let mut bytes = 0;
+    for node in record::read(cluster).await?.members {
+        bytes += size(cluster, node).await?;
+    }
+    if bytes <= BYTES_MAX {
+        return Ok(());
+    }
+    // Rounding up keeps the size above the limit.
+    let tenths = (bytes * 10).div_ceil(1 << 20);
+    let sentence = format!(
+        "Cluster “{cluster}” is too large to copy. The logs and snapshots of all its nodes have {}.{} MiB \
+         together, and the limit is {} MiB.",
+        tenths / 10,
+        tenths % 10,
+        BYTES_MAX >> 20
+    );
+    Err(ApiError::new(Code::TooLarge, sentence))
+}
+
 /// Copies the disks of all members of a cluster in this browser, as they were at one moment.
 /// Otherwise, one copy could know of a commit or a vote that the others lack.
 ///
@@ -114,15 +160,9 @@ async fn read(cluster: &str) -> Result<Vec<CopiedDisk>, ApiError> {
             .check_versions()
             .map_err(|newer| ApiError::unreadable_disk(node, &newer))?;
         let rows = tables.records.iter().chain(&tables.snapshots);
-        bytes += rows.map(|(_, row)| row.len()).sum::<usize>();
+        bytes += rows.map(|(_, row)| row.len() as u64).sum::<u64>();
         if bytes > BYTES_MAX {
-            return Err(ApiError::new(
-                Code::TooLarge,
-                format!(
-                    "Cluster “{cluster}” is too large to copy: it has more than {} MB of data.",
-                    BYTES_MAX >> 20
-                ),
-            ));
+            check_size(cluster).await?;
         }
         disks.push(copied(node, tables));
     }

@@ -54,7 +54,7 @@ use view_model::summary::Help;
 /// Acts on the cluster. Cheap to copy.
 #[derive(Clone, Copy)]
 pub struct Controls {
-    client: Client,
+    pub client: Client,
     live: Live,
     pub results: Results,
     pub settings: RwSignal<Settings>,

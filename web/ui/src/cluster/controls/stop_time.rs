@@ -3,6 +3,7 @@
 
 use leptos::html;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 use leptos::web_sys::MouseEvent;
 use model::label;
 
@@ -13,7 +14,6 @@ use crate::widgets::input::is_touch_screen;
 use crate::widgets::size::is_phone;
 use browser::frame;
 use client::kinds::simulated::stopped_copy_link;
-use client::page::address;
 
 #[component]
 pub fn StopTime(controls: Controls) -> impl IntoView {
@@ -31,23 +31,39 @@ pub fn StopTime(controls: Controls) -> impl IntoView {
     let update = move || href.set(untrack(link));
     let anchor = NodeRef::<html::A>::new();
     let is_asking = RwSignal::new(false);
-    let press = move |event: MouseEvent| {
-        if replaces_page(controls) {
-            event.prevent_default();
-            return is_asking.update(|is_asking| *is_asking = !*is_asking);
+    let is_opening = StoredValue::new(false);
+    let open = move |in_new_tab: bool| {
+        let cluster = controls.client.cluster();
+        let (Ok(control), Some(link)) = (cluster.control(), untrack(link)) else {
+            return;
+        };
+        if is_opening.get_value() {
+            return;
         }
-        if let (Some(anchor), Some(link)) = (anchor.get_untracked(), untrack(link)) {
-            anchor.set_href(&link);
-        }
-        if let Ok(control) = controls.client.cluster().control() {
+        is_opening.set_value(true);
+        if in_new_tab {
             control.hold_writes_for_copy();
+        }
+        spawn_local(async move {
+            if let Err(error) = control.open_copy(&link, in_new_tab).await {
+                cluster.page.notices.add_error(&error);
+            }
+            is_opening.try_set_value(false);
+        });
+    };
+    let press = move |event: MouseEvent| {
+        event.prevent_default();
+        if replaces_page(controls) {
+            is_asking.update(|is_asking| *is_asking = !*is_asking);
+        } else {
+            open(true);
         }
     };
     let answer = Callback::new(move |is_confirmed: bool| {
         is_asking.set(false);
-        match untrack(link).filter(|_| is_confirmed) {
-            Some(link) => address::open(&link),
-            None => focus(anchor.get_untracked().as_ref()),
+        focus(anchor.get_untracked().as_ref());
+        if is_confirmed {
+            open(false);
         }
     });
     view! {
