@@ -18,6 +18,9 @@ pub fn is_deposed(status: &Status, id: u64) -> bool {
     })
 }
 
+/// For the card of a node whose disk was damaged since it last started. It only reads its disk when it starts.
+pub const UNNOTICED_DAMAGE: &str = "unnoticed damage";
+
 /// Why a node has failed, short enough for its card.
 pub fn failure(code: Code) -> &'static str {
     match code {
@@ -47,7 +50,7 @@ pub fn disk_fault(node: &NodeStatus) -> Option<String> {
             grouped(node.disk_fault.delay_ms.ceil() as u64)
         ),
         Some(DiskFaultKind::FailsNext) => "next write fails".to_owned(),
-        None if node.as_of.has_unread_damage => "disk was damaged".to_owned(),
+        None if node.as_of.has_unread_damage => UNNOTICED_DAMAGE.to_owned(),
         None => return None,
     })
 }

@@ -133,9 +133,9 @@ impl Verb {
                 " took a snapshot",
             ),
             Self::Save => (
-                "Download a snapshot",
+                "Save its data as a backup",
                 "save",
-                "Saves this node's data as a file. It may be stale.",
+                "Needs no majority, but may lack the latest writes.",
                 "'s data was saved",
             ),
             Self::SlowDisk { .. } => (
@@ -171,7 +171,7 @@ impl Verb {
             Self::DamageWalLast => (
                 "Corrupt the last WAL record",
                 "damage-wal",
-                "Damages the end of the write-ahead log. The node can't restart, unless a snapshot replaces that record first.",
+                "Damages the end of the write-ahead log. The node can't restart while that record is on its disk.",
                 "'s last WAL record was corrupted",
             ),
             Self::DamageWalMiddle => (

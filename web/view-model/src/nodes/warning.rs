@@ -30,8 +30,8 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
                 "a record in the middle"
             };
             format!(
-                "Corrupt {which} of node {id}'s write-ahead log for good? If the node needs that \
-                 record to start, it can never run again."
+                "Corrupt {which} of node {id}'s write-ahead log for good? If the node stops while that \
+                 record is on its disk, it can never run again."
             )
         }
         Verb::DamageSnapshot => format!(

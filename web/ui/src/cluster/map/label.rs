@@ -10,7 +10,7 @@ use crate::widgets::size::rem;
 use model::State;
 use view_model::map::ring::Ring;
 use view_model::map::strip::Strip;
-use view_model::nodes::look::{Look, disk_fault, failure, is_deposed};
+use view_model::nodes::look::{Look, UNNOTICED_DAMAGE, disk_fault, failure, is_deposed};
 use view_model::nodes::vote::is_undecided;
 use view_model::text::bidi::isolated;
 use view_model::text::figures::short_id;
@@ -53,7 +53,7 @@ pub fn NodeLabel(
             _ if look.get() == Look::Starting => String::new(),
             (State::Stopped, 0) if shown.is_wiped(id) => "disk is wiped".to_owned(),
             (State::Failed, _) => it.problem_code.map_or("", failure).to_owned(),
-            _ if it.as_of.is_damaged => "damaged disk".to_owned(),
+            _ if it.as_of.is_damaged => UNNOTICED_DAMAGE.to_owned(),
             (_, 0) => String::new(),
             (State::Stopped, _) if shown.capabilities.control && !shown.foreign.get() => {
                 "disk is kept".to_owned()
