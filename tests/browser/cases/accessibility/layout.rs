@@ -157,6 +157,65 @@ pub async fn fits_without_scrolling(case: &Case) -> Result<()> {
         .await
 }
 
+/// *Measure* leaves the counter's verdict in view, and *More* the newest key.
+pub async fn results_stay_in_view(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.on_screen(Screen::new(1366, 650, false)).await?;
+    tab.press("put").await?;
+    tab.press("keep-writing").await?;
+    let is_in_view = |selector: &str| {
+        format!(
+            "[...document.querySelectorAll('{selector}')].some((it) => {{
+                const {{ x, y, width, height }} = it.getBoundingClientRect();
+                return it.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+            }})"
+        )
+    };
+    tab.press("write-more").await?;
+    tab.until("!document.getElementById('write-panel').hidden")
+        .await?;
+    tab.until(&is_in_view(".recent li")).await?;
+    tab.press("open-measure").await?;
+    tab.until("document.querySelector('.measure-open')").await?;
+    tab.until(&is_in_view("[data-testid=counter-verdict]"))
+        .await
+}
+
+/// On a phone, a notice below the map hides no row of the logs, and the texts of a stopped copy don't overlap.
+pub async fn a_phone_has_room(case: &Case) -> Result<()> {
+    let real = case.open_healthy(3, "").await?;
+    real.put("k", "1").await?;
+    real.shows_badge("Healthy").await?;
+    real.focus("stop-time").await?;
+    let link: String = real.property("stop-time", "href").await?;
+    let copy = case.open_at(&link).await?;
+    copy.with_fingers().await?;
+    copy.on_screen(PHONE).await?;
+    let overlap = async |upper: &str, lower: &str| {
+        let measure = "const [upper, lower] = args.map((selector) => document.querySelector(selector).getBoundingClientRect());
+            return upper.bottom - lower.top";
+        copy.eval::<f64>(measure, json!([upper, lower])).await
+    };
+    copy.call("time", json!([{ "plays": true, "speed": 1 }]))
+        .await?;
+    copy.press("snapshot-2").await?;
+    copy.says("map-told", "snapshot").await?;
+    let of_logs = overlap("[data-testid=log-3]", ".column").await?;
+
+    copy.call("time", json!([{ "plays": false }])).await?;
+    for id in [1, 2] {
+        copy.call("crash", json!([id])).await?;
+    }
+    copy.until("document.querySelector('.advice').checkVisibility()")
+        .await?;
+    let of_list = overlap(".result-list > .head", ".advice").await?;
+    ensure!(
+        of_logs <= 0.0 && of_list <= 0.0,
+        "{of_logs} px of the logs and {of_list} px of the list are covered"
+    );
+    Ok(())
+}
+
 async fn fits(tab: &Tab, screen: Screen) -> Result<()> {
     tab.on_screen(screen).await?;
     eventually("the page to fit", SOON, async || {

@@ -21,6 +21,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, layout::zoomed_and_printed),
     entry!(CHROMIUM, layout::labels_of_many_nodes),
     entry!(CHROMIUM, layout::fits_without_scrolling).quick(),
+    entry!(CHROMIUM, layout::results_stay_in_view),
+    entry!(CHROMIUM, layout::a_phone_has_room),
     entry!(CHROMIUM, keyboard::experiment_by_keys),
     entry!(CHROMIUM, languages::translated),
     entry!(CHROMIUM, languages::translated_once),

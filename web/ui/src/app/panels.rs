@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use super::state::AppState;
 use crate::cluster::timeline::View;
+use crate::data::write::counter::Counter;
 use crate::data::write::judge::History;
 use crate::experiments::measure::{Measure, Measuring};
 use crate::panels::files::moving::Moving;
@@ -31,6 +32,7 @@ pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) 
         controls,
         guide,
         room,
+        summary,
         ..
     } = app;
     let (capabilities, virtual_time, viewing, work) = (
@@ -43,7 +45,14 @@ pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) 
     let draw = move |panel| {
         let content = match panel {
             Panel::Inspect => return view! { <Inspect client player controls keys /> }.into_any(),
-            Panel::Measure => return view! { <Measure measuring player time speed=reports.measured /> }.into_any(),
+            Panel::Measure => {
+                return view! {
+                    <Measure measuring player time speed=reports.measured ledger=live.ledger>
+                        <Counter client shown ledger=live.ledger summary is_guided=guide.runs />
+                    </Measure>
+                }
+                .into_any();
+            }
             Panel::Settings if capabilities.control => view! {
                 <SettingsForm controls viewing>
                     {capabilities

@@ -23,6 +23,7 @@ use crate::widgets::action::ActionStatus;
 use client::measure::Progress;
 use model::api::speed;
 use model::experiments::fault::Fault;
+use model::experiments::ledger::Ledger;
 use model::experiments::measure::plan::{Plan, Question};
 use model::experiments::measure::repairs::Repairs;
 use model::experiments::set_up::SetUp;
@@ -127,12 +128,15 @@ impl Measuring {
     }
 }
 
+/// The panel covers the counter of *Keep writing*, so it shows its children, another counter, once that has been on.
 #[component]
 pub fn Measure(
     measuring: Measuring,
     player: Player,
     time: View,
     speed: RwSignal<Option<(speed::Load, speed::Figures)>>,
+    ledger: RwSignal<Ledger>,
+    children: ChildrenFn,
 ) -> impl IntoView {
     let (
         Measuring {
@@ -172,6 +176,10 @@ pub fn Measure(
         }
         draws.get()
     });
+    // A measurement pauses the counter, and needs the room.
+    let has_counter = Memo::new(move |had: Option<&bool>| {
+        is_open.get() && !measuring.runs() && (had == Some(&true) || ledger.read().is_on)
+    });
     let toggle_load = move |event: leptos::ev::MouseEvent| {
         has_load.update(|has| *has = !*has);
         let button = event_target::<web_sys::Element>(&event);
@@ -206,6 +214,7 @@ pub fn Measure(
             </div>
             <div class="results">
                 <Timeline player time dots />
+                {move || has_counter.get().then(|| children())}
                 <Show when=move || has_trials && (is_open.get() || is_behind_replay())>
                     <Results measuring />
                 </Show>
