@@ -88,3 +88,42 @@ pub async fn a_phone_asks_first(case: &Case) -> Result<()> {
     tab.ready().await?;
     tab.ensure_value("early", "2").await
 }
+
+/// The real cluster's tab refuses the copy, and says how large the disks are.
+pub async fn a_large_cluster_is_not_copied(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&tick_ms=200").await?;
+    let fill = "for (let n = 0; n < 12; n++) await tabraft.put(`k${n}`, new Uint8Array(1 << 20))";
+    tab.execute(fill).await?;
+    tab.agreement(3).await?;
+    let tabs = case.browser.windows().await?.len();
+    tab.press("stop-time").await?;
+    tab.says_all("notices", &["36.1 MiB", "32 MiB"]).await?;
+    ensure!(case.browser.windows().await?.len() == tabs);
+    tab.call("put", json!(["k0", "", { "timeoutMs": 5_000 }]))
+        .await
+        .map(drop)
+}
+
+pub async fn a_refused_copy_is_not_starting(case: &Case) -> Result<()> {
+    let tab = Tab::open_blank(&case.browser).await?;
+    tab.navigate(&case.url("main", "&engine=sim&copy=none"))
+        .await?;
+    tab.shows_badge("Offline").await.map(drop)
+}
+
+/// The way back closes the copy, and leaves the real cluster with its one tab.
+pub async fn a_copy_leads_back(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    let before = case.browser.windows().await?;
+    let copy = open_copy(case, &tab).await?;
+    copy.until("the('real-cluster')").await?;
+    copy.execute(
+        "setTimeout(() => document.querySelector('[data-testid=real-cluster]').click(), 100)",
+    )
+    .await?;
+    eventually("the copy to close", SOON, async || {
+        ensure!(case.browser.windows().await?.len() == before.len());
+        Ok(())
+    })
+    .await
+}

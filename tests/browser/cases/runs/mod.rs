@@ -1,6 +1,7 @@
 //! Saved runs, simulated ones, and those of other programs.
 
 pub mod copies;
+pub mod linked_files;
 pub mod other_rafts;
 pub mod sharing;
 pub mod simulated;
@@ -24,6 +25,11 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, simulated::stop_time).quick(),
     entry!(CHROMIUM of ALL, copies::the_real_cluster_keeps_running),
     entry!(CHROMIUM, copies::a_phone_asks_first),
+    entry!(CHROMIUM, copies::a_large_cluster_is_not_copied),
+    entry!(CHROMIUM, copies::a_refused_copy_is_not_starting),
+    entry!(CHROMIUM of ALL, copies::a_copy_leads_back),
+    entry!(CHROMIUM, linked_files::links_stay_on_this_origin),
+    entry!(CHROMIUM, linked_files::notices_link_only_to_this_origin),
     entry!(CHROMIUM, simulated::time_waits_for_the_page),
     entry!(CHROMIUM, simulated::copy_of_lost_disks),
     entry!(CHROMIUM of BOTH, sharing::saved_run),

@@ -5,11 +5,13 @@ pub mod archive_faults;
 pub mod backups;
 pub mod databases;
 pub mod disk_faults;
+pub mod eviction;
 pub mod lost_data;
 pub mod newer_data;
 pub mod power_cuts;
 pub mod released;
 pub mod reset;
+pub mod restoring;
 pub mod slow_disks;
 pub mod snapshots;
 
@@ -19,6 +21,17 @@ use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, NONE};
 pub const CASES: &[Entry] = &[
     entry!(BOTH, released::released_data).quick(),
     entry!(CHROMIUM, backups::export_restore).quick(),
+    entry!(CHROMIUM, restoring::a_backup_keeps_its_size),
+    entry!(CHROMIUM, restoring::restore_is_pressed_again),
+    entry!(CHROMIUM, restoring::a_backup_replaces_an_empty_cluster),
+    entry!(CHROMIUM, restoring::a_backup_has_no_temporary_keys),
+    entry!(CHROMIUM, eviction::a_restored_backup_is_kept),
+    entry!(CHROMIUM, eviction::data_from_the_archive_is_kept),
+    entry!(CHROMIUM, eviction::the_rest_of_the_data_is_kept),
+    entry!(CHROMIUM, eviction::an_unanswered_write_is_kept),
+    entry!(CHROMIUM, eviction::a_node_in_a_room_is_kept),
+    entry!(CHROMIUM, eviction::measured_rows_stay),
+    entry!(CHROMIUM, eviction::a_row_outlives_full_storage),
     entry!(BOTH, databases::full_disks).quick(),
     entry!(CHROMIUM, snapshots::wal_bounded),
     entry!(CHROMIUM, snapshots::far_behind),
