@@ -82,8 +82,7 @@ pub fn install(api: &Api) {
         let nodes = args.whole(1, "nodes", 1.0, NODES_MAX as f64)?;
         let nodes = nodes.map(|nodes| nodes as u64);
         let restored = me
-            .snapshots
-            .restore(file, &name, nodes, args.flag(1, "archive")?)
+            .restore_backup(file, &name, nodes, args.flag(1, "archive")?)
             .await?;
         object(&[
             ("cluster", restored.cluster.into()),
