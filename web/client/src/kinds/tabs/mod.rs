@@ -182,7 +182,7 @@ fn follow_archive(page: &PageState, has_archive: bool) {
     if archive && !has_archive {
         page.notices.add(
             Cause::BadParameter,
-            "This cluster was made without an archive. To get one, save a snapshot from the cluster's menu, and restore that file with an archive.",
+            "This cluster was made without an archive. To get one, save a backup from the cluster's menu, and restore that file with an archive.",
         );
     } else if has_archive && durability == Durability::Relaxed {
         page.notices.add(
