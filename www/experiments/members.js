@@ -156,11 +156,11 @@ export const lostQuorum = {
   steps: [
     put("kept", { terms: ["majority"] }),
     {
-      title: "Save a snapshot",
+      title: "Save a backup",
       needs: HEALTHY,
-      page: "The page saves the data as a file, like the button Save snapshot.",
+      page: "The page saves the data as a file, like the button Save backup.",
       at: "recent-keys",
-      why: "A snapshot copies all keys as of one log entry, so that a new cluster can start from it.",
+      why: "A backup is a snapshot in a file: all keys as of one log entry. A new cluster can start from it.",
       terms: ["snapshot"],
       look: async (lab) => {
         const status = await lab.settled();
@@ -263,7 +263,7 @@ export const lostQuorum = {
         holds: lab.write !== "acknowledged" && commit === lab.left.commit,
       },
       {
-        theory: "Writes after the snapshot are lost.",
+        theory: "Writes after the backup are lost.",
         seen: `The lost cluster had ${keys(lab.ended.keys)}, and the new one ${keys(lab.made.keys)}.`,
         holds: lab.made.keys === lab.saved.keys && lab.made.index >= lab.kept.index && lab.made.index < lab.ended.applied,
       },
