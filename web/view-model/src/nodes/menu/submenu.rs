@@ -68,7 +68,7 @@ impl Submenu {
         match self {
             Self::Partition => format!("Cut off node {id} with others"),
             Self::Disk => format!("Break node {id}'s disk"),
-            Self::Snapshot => format!("Node {id}'s snapshots and backups"),
+            Self::Snapshot => format!("Node {id}'s snapshots"),
             Self::Membership => format!("Remove or replace node {id}"),
             Self::State => format!("Node {id}'s Raft state"),
         }
