@@ -87,8 +87,9 @@ declare namespace Tabraft {
     /** ° The state as a file: with every acknowledged write, as a majority confirms, or that of `node`, even if stopped. */
     exportSnapshot(options?: Timed & { node?: number }): Promise<NamedBlob>;
     /**
-     * ° Makes a new cluster from such a file. Open it at `url`. This cluster stays as it is. `nodes` is 1 to 9, and by default the number that this
-     * tab's URL asks for. By default, the new cluster gets an `archive` if this one has one.
+     * ° Makes a new cluster from such a backup. Open it at `url`. `nodes` is 1 to 9, and by default the backup's number of voters. By default, the
+     * new cluster gets an `archive` if this one has one. It replaces a cluster of the same name only if that has no keys, and is either open in
+     * no tab or this tab's own. In that last case, all its tabs reload.
      */
     restore(file: Blob, options: { cluster: string; nodes?: number; archive?: boolean }): Promise<Restored>;
     /**
