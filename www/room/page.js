@@ -20,36 +20,56 @@ const limitRequests = () => {
   globalThis.fetch = (what, how) => fetch(what, what instanceof Request ? how : { signal: AbortSignal.timeout(FETCH_MS), ...how });
 };
 
-/** Why the server refuses this page for good, if it does. */
+/** The server's status for a code from before a reset. */
+const GONE = 410;
+
+/**
+ * Why the server refuses this page for good, if it does.
+ * @param {string} query
+ * @returns {Promise<{ reason: string, wasReset?: boolean } | undefined>}
+ */
 const refusalOf = async (query) => {
   const answer = await fetch(addressOf(query), { signal: AbortSignal.timeout(REFUSAL_MS) }).catch(() => {});
-  if (answer?.status === 403) return answer.text().catch(() => {});
+  if (!answer) return;
+  if (answer.status === 403 || answer.status === GONE) {
+    return answer.text().then((reason) => ({ reason, wasReset: answer.status === GONE }), () => undefined);
+  }
   // A proxy answers with 5xx while the program is away.
-  if (answer && answer.status !== 204 && answer.status < 500) return "This server has no room. Start it as “tabraft --share”.";
+  if (answer.status !== 204 && answer.status < 500) return { reason: "This server has no room. Start it as “tabraft --share”." };
+};
+
+/**
+ * Deletes what this device has stored under a room's code, unless it belongs to the `current` cluster. A failure is only logged.
+ * @param {string} code
+ * @param {string} [current]
+ */
+const tidy = async (code, current) => {
+  try {
+    const key = `tabraft.room/${code}`;
+    const before = localStorage[key];
+    const all = before && before !== current ? await indexedDB.databases() : [];
+    for (const { name } of all) if (name.startsWith(`tabraft:${before}:`)) indexedDB.deleteDatabase(name);
+    if (current) localStorage[key] = current;
+    else localStorage.removeItem(key);
+  } catch (error) {
+    console.warn(`tabraft: an old room's data stays: ${error.message}`);
+  }
 };
 
 /** Connects and measures the clock. Tries again until that works, or the server refuses for good. */
-const enter = async (connection, query) => {
+const enter = async (connection, query, code) => {
   for (;;) {
     connection.open();
     await connection.next("room", "close");
     const aheadMs = await measureClock(connection).catch(() => {});
     if (aheadMs !== undefined) return aheadMs;
     const refusal = await refusalOf(query);
-    if (refusal) throw new Error(refusal);
+    if (refusal?.wasReset) await tidy(code);
+    if (refusal) throw new Error(refusal.reason);
     document.getElementById("loading-text").textContent =
       "Trying to reach the room. Are you in the teacher's Wi-Fi? If it blocks WebSockets, use a hotspot.";
     await new Promise((over) => setTimeout(over, RETRY_MS));
   }
-};
-
-/** If the teacher has reset the room, deletes what this device has of the cluster before. */
-const tidy = async (code, cluster) => {
-  const key = `tabraft.room/${code}`;
-  const before = localStorage[key];
-  const all = before && before !== cluster ? await indexedDB.databases() : [];
-  for (const { name } of all) if (name.startsWith(`tabraft:${before}:`)) indexedDB.deleteDatabase(name);
-  localStorage[key] = cluster;
 };
 
 /** A locked phone goes on for some seconds or minutes, and then stops without a word. So it leaves at once. */
@@ -61,7 +81,7 @@ const stayConnected = (connection) => {
   addEventListener("online", follow);
 };
 
-/** The program may have been started again with another version or another code. Says so once. */
+/** The program may have been started again with another version or another code. Says so once. After a reset, the page ends. */
 const explainRefusals = (connection, query) => {
   let wasOpen = true;
   let told;
@@ -69,8 +89,9 @@ const explainRefusals = (connection, query) => {
   connection.on("close", async () => {
     const isRefused = !wasOpen;
     wasOpen = false;
-    const refusal = isRefused && (await refusalOf(query));
-    if (refusal && refusal !== told) tabraftLoading.notice((told = refusal));
+    const refusal = isRefused ? await refusalOf(query) : undefined;
+    if (refusal?.wasReset) location.reload();
+    else if (refusal && refusal.reason !== told) tabraftLoading.notice((told = refusal.reason));
   });
 };
 
@@ -134,18 +155,25 @@ export default async (typed) => {
   /** `additions` counts the nodes that the teacher is adding here. */
   const room = { additions: 0, ask: (ask) => connection.ask(ask) };
   const update = (news) => {
-    room.state = { ...room.state, ...news, code };
+    room.state = { ...room.state, ...news };
     dispatchEvent(new Event("tabraftroom"));
   };
   connection.on("close", () => update({ isConnected: false }));
+  // The teacher's page needs no code, and gets the new one after a reset.
+  connection.on("room", (state) => {
+    if (state.code === code) return;
+    const url = new URL(location.href);
+    url.search = url.search.replace(/\broom=[^&]*/, `room=${state.code}`);
+    if (url.href !== location.href) history.replaceState(null, "", url);
+  });
   connection.on("room", (state) => {
     if (!room.state?.cluster || room.state.cluster === state.cluster) return update({ ...state, isConnected: true });
     connection.close();
     location.reload();
   });
   serveCalls(connection, room);
-  const aheadMs = await enter(connection, query);
-  const { cluster, me: device } = room.state;
+  const aheadMs = await enter(connection, query, code);
+  const { cluster, me: device, formerCodes } = room.state;
   shiftClock(aheadMs);
   shareChannels(connection, cluster);
   shareLocks(connection, cluster, device);
@@ -153,6 +181,7 @@ export default async (typed) => {
   stayConnected(connection);
   explainRefusals(connection, query);
   keepScreenOn(room);
-  tidy(code, cluster).catch((error) => console.warn(`tabraft: an old room's data stays: ${error.message}`));
+  tidy(room.state.code, cluster);
+  for (const former of formerCodes) tidy(former);
   globalThis.tabraftRoom = room;
 };

@@ -10,7 +10,7 @@ import { Outbox } from "./outbox.js";
  * @typedef {(frame: Frame) => void} Listener
  */
 
-const VERSION = 2;
+const VERSION = 3;
 /** The socket ends if more than this waits to be sent. */
 const WAITING_BYTES_MAX = 32 << 20;
 /** The kind of message that may be dropped: see channels.js. */

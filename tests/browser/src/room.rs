@@ -16,7 +16,7 @@ use crate::http::{self, Headers};
 use crate::server::with_collector;
 use crate::tab::Tab;
 
-/// The browsers find this name at 127.0.0.1. Like an address in a Wi-Fi, it has no Web Locks, and isn't the teacher's.
+/// The browsers find this name at 127.0.0.1. Like an address in a Wi-Fi, it has no Web Locks.
 pub const HOST: &str = "room.test";
 const SHARE: [&str; 4] = ["--share", "--loopback", "--address", HOST];
 
@@ -26,6 +26,7 @@ pub struct Room<'a> {
     browsers: Vec<Arc<Browser>>,
     pub port: u16,
     pub code: String,
+    teachers_url: String,
 }
 
 /// Ends all browsers afterwards, however the test ends.
@@ -37,6 +38,7 @@ pub async fn with_room(case: &Case, test: impl AsyncFnOnce(&mut Room) -> Result<
         browsers: vec![],
         port: crate::port::unused()?,
         code: String::new(),
+        teachers_url: String::new(),
     };
     room.restart().await?;
     let outcome = test(&mut room).await;
@@ -114,6 +116,9 @@ impl Room<'_> {
                 let (port, code) = address.split_once('/').context("there is no code")?;
                 (self.port, self.code) = (port.parse()?, code.to_owned());
             }
+            if let Some((url, _)) = line.split_once(" on this machine") {
+                self.teachers_url = url.trim_start_matches("Open ").to_owned();
+            }
             if line.starts_with("Press Ctrl-C") {
                 break;
             }
@@ -128,7 +133,7 @@ impl Room<'_> {
     }
 
     pub fn teachers_url(&self) -> String {
-        self.url().replace(HOST, "127.0.0.1")
+        self.teachers_url.clone()
     }
 
     /// Opens the teacher's page in the test's own browser, and waits for a leader.

@@ -99,19 +99,29 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
             .await?;
         teacher.press("room-reset-sure").await?;
         teacher.press("room-reset").await?;
+        // The phone is shut out, and deletes its data. The teacher's page has the new code.
         phone
+            .until("document.body.innerText.includes('has reset the room')")
+            .await?;
+        phone
+            .until("!(await indexedDB.databases()).some((it) => it.name.includes('room'))")
+            .await?;
+        teacher
             .sees(
                 "a new cluster",
                 |it| Ok(it.cluster != old && it.leader != 0),
             )
             .await?;
+        let url = teacher.text("room-url").await?;
+        ensure!(url != room.url(), "the code is still the same");
+        let request = format!("GET /keys/before?room={}", room.code);
+        ensure!(room.request(&request, LOCAL, &[], b"").await?.0 == 410);
+        let phone = Tab::open(&phone.browser, &url).await?;
         phone.ensure_absent("before").await?;
-        phone
-            .until("!(await indexedDB.databases()).some((it) => it.name.includes('room'))")
-            .await?;
         Ok(())
     })
-    .await
+    .await?;
+    case.forget_errors().await
 }
 
 /// A device's node comes back after its files could not be loaded, and in its second page when the first is closed. One that is
@@ -153,7 +163,10 @@ pub async fn room_mishaps(case: &Case) -> Result<()> {
 }
 
 async fn over_http(room: &Room<'_>, page: &Tab) -> Result<()> {
-    let curl = async |request, body: &[u8]| room.request(request, LOCAL, &[], body).await;
+    let curl = async |request, body: &[u8]| {
+        let request = format!("{request}?room={}", room.code);
+        room.request(&request, LOCAL, &[], body).await
+    };
     ensure!(curl("PUT /keys/a/%C3%BC%20b", b"hello").await?.0 == 204);
     page.ensure_value("a/ü b", "hello").await?;
     ensure!(curl("PUT /keys/raw", &[0, 255]).await?.0 == 204);
@@ -210,13 +223,40 @@ pub async fn room_of_thirty(case: &Case) -> Result<()> {
     .await
 }
 
+/// Behind a plain tunnel, a student connects from the teacher's machine. Only the teacher's URL makes a browser the teacher's,
+/// and the page on the projector doesn't show that URL.
+pub async fn room_has_one_teacher(case: &Case) -> Result<()> {
+    with_room(case, async |room| {
+        let is_teacher = "return tabraftRoom.state.isTeacher";
+        let teacher = room.teacher().await?;
+        let student = room.url().replace(HOST, LOCAL);
+        let student = room.device(Kind::Chromium, &student).await?;
+        ensure!(
+            !student.query::<bool>(is_teacher).await?,
+            "a student is the teacher"
+        );
+
+        let url = room.teachers_url();
+        let (_, secret) = url.rsplit_once('/').context("there is no secret")?;
+        let shown = "return location.href + document.cookie + document.documentElement.outerHTML";
+        ensure!(!teacher.query::<String>(shown).await?.contains(secret));
+        room.restart().await?;
+        ensure!(room.teachers_url() == url, "the secret has changed");
+        teacher.reload().await?;
+        ensure!(teacher.query::<bool>(is_teacher).await?);
+        Ok(())
+    })
+    .await?;
+    case.forget_errors().await
+}
+
 /// Nobody gets in without the code, from another website, or without `--share`.
 pub async fn room_is_closed(case: &Case) -> Result<()> {
     with_room(case, async |room| {
         let code = room.code.clone();
         let socket = |code: &str| {
             format!(
-                "GET /room/socket?room={code}&version=2&device={}",
+                "GET /room/socket?room={code}&version=3&device={}",
                 "d".repeat(32)
             )
         };
@@ -231,7 +271,9 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
         for (request, host, headers, status) in [
             // No page is open.
             (&*format!("PUT /keys/k?room={code}"), HOST, &[][..], 503),
-            ("PUT /keys/k", LOCAL, &[], 503),
+            // A plain tunnel makes every request look like this one.
+            ("PUT /keys/k", LOCAL, &[], 403),
+            ("GET /", LOCAL, &[], 403),
             ("PUT /keys/k", HOST, &[], 403),
             ("PUT /keys/k", LOCAL, foreign, 403),
             ("GET /keys/k", LOCAL, cross_site, 403),
@@ -242,7 +284,6 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
             (&socket(""), LOCAL, upgrade, 403),
             ("GET /room/invitation.svg", HOST, &[], 403),
             ("GET /", HOST, &[], 403),
-            ("GET /", LOCAL, &[("X-Forwarded-For", "192.0.2.1")], 403),
             ("GET /../tabraft-room.json", HOST, &[], 404),
         ] {
             let (got, _) = room.request(request, host, headers, b"").await?;
@@ -256,11 +297,15 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
             ("GET /my-key", 404, "/keys/my-key"),
             ("POST /keys/k", 405, "curl -X PUT"),
             (
-                &socket(&code).replace("version=2", "version=1"),
+                &socket(&code).replace("version=3", "version=2"),
                 403,
                 "Reload",
             ),
         ] {
+            let request = &match request.contains('?') {
+                true => request.to_owned(),
+                false => format!("{request}?room={code}"),
+            };
             let (got, body) = room.request(request, LOCAL, &[], b"").await?;
             let body = String::from_utf8(body)?;
             ensure!(
@@ -290,7 +335,7 @@ pub async fn room_is_closed(case: &Case) -> Result<()> {
             ensure!(got == status, "{request} without --share: {got}");
         }
         says(
-            room.teachers_url().replace(&code, "?room=any"),
+            format!("http://{LOCAL}:{}/?room=any", room.port),
             "tabraft --share",
         )
         .await

@@ -66,7 +66,8 @@ pub async fn room_with_bad_devices(case: &Case) -> Result<()> {
             await Promise.allSettled(Array.from({ length: 60 }, (_, n) => tabraft.put(`page ${n % 2}`, value)))";
         let flood = stalled.begin(flood, Value::Null).await?;
         let value = vec![200; 1 << 20];
-        let put = || room.request("PUT /keys/large", "127.0.0.1", &[], &value);
+        let [write, read] = ["PUT", "GET"].map(|it| format!("{it} /keys/large?room={}", room.code));
+        let put = || room.request(&write, "127.0.0.1", &[], &value);
         let answers = join_all((0..20).map(|_| put())).await.into_iter();
         let codes: Vec<u16> = answers.map(|it| Ok(it?.0)).collect::<Result<_>>()?;
         let is_expected = codes.iter().all(|it| [204, 503, 504].contains(it));
@@ -78,7 +79,7 @@ pub async fn room_with_bad_devices(case: &Case) -> Result<()> {
         let after = starts(&teacher).await?;
         ensure!(after == before, "{before:?} became {after:?}");
         ensure!(put().await?.0 == 204);
-        ensure!(room.request("GET /keys/large", "127.0.0.1", &[], b"").await? == (200, value));
+        ensure!(room.request(&read, "127.0.0.1", &[], b"").await? == (200, value));
 
         teacher.call("transferLeader", json!([leader])).await?;
         lock(&webkit, true).await?;

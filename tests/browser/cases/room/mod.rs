@@ -9,6 +9,7 @@ use tabraft_browser_tests::runner::{ALL, CHROMIUM, Entry};
 
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, classroom::room_lesson).quick(),
+    entry!(CHROMIUM of ALL, classroom::room_has_one_teacher),
     entry!(CHROMIUM, classroom::room_mishaps),
     entry!(CHROMIUM, devices::room_with_frozen_device).waiting(),
     entry!(CHROMIUM, devices::room_after_dropped_connections).waiting(),

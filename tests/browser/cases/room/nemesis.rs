@@ -16,7 +16,7 @@ const DEVICES: usize = 5;
 const CLIENTS: usize = 2;
 const WORK_MAX: u64 = 2_000_000_000;
 /// Those who were away need a snapshot.
-const QUERY: &str = "&snapshot_entries=200&catchup_entries=50";
+const QUERY: &str = "snapshot_entries=200&catchup_entries=50";
 
 #[derive(Clone, Copy, Debug)]
 enum Fault {
@@ -81,11 +81,10 @@ impl Class {
         let mut class = Self::default();
         for n in 0..DEVICES {
             // Five pages with views would leave the nodes too little of the processor.
-            let (url, more) = match n {
-                0 => (room.teachers_url(), "&nodes=1"),
-                _ => (room.url(), "&view=none"),
+            let url = match n {
+                0 => format!("{}?{QUERY}&nodes=1", room.teachers_url()),
+                _ => format!("{}?{QUERY}&view=none", room.url()),
             };
-            let url = url.replace(&room.code, &format!("?room={}{QUERY}{more}", room.code));
             let tab = room.device(Kind::Chromium, &url).await?;
             class.devices.push(Device {
                 url,

@@ -1,4 +1,7 @@
 //! Decides who gets into the room. The page's files are public; everything else needs the code.
+//!
+//! The teacher's URL has a secret of its own. It moves into a cookie as soon as that URL is opened, because the teacher's page
+//! is shown to the whole class, with its URL. Coming from this machine grants nothing, since a tunnel's users do so too.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::{Arc, Weak};
@@ -6,7 +9,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use axum::extract::{Query, Request, State};
-use axum::http::{HeaderValue, Method, StatusCode, Uri, header};
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::{Extension, Router};
@@ -17,6 +20,7 @@ use serde::Deserialize;
 use tokio::net::TcpListener;
 
 use super::Room;
+use super::file::Kept;
 use super::invitation::PAGE;
 use super::keys::USAGE;
 use crate::serve::{answer, is_local, refusal};
@@ -30,16 +34,39 @@ const LONGEST: Duration = Duration::from_secs(300);
 /// The pause if the system can't accept a connection, for example because too many files are open.
 const BUSY: Duration = Duration::from_millis(50);
 
-const NO_CODE: &str = "This address lacks the room's code, or has a wrong one. Scan the QR code, or type the whole address. For /keys/, add ?room=<code>.\n";
+/// Only the socket and the QR code get the teacher's cookie. It lasts for 400 days, the most that browsers allow.
+const COOKIE_SCOPE: &str = "Path=/room/; Max-Age=34560000; HttpOnly; SameSite=Strict";
+
+const NO_CODE: &str = "This URL lacks the room's code, or has a wrong one. Scan the QR code, or type the whole URL. The teacher opens the URL that tabraft has printed. For /keys/, add ?room=<code>.\n";
+const FORMER_CODE: &str =
+    "The teacher has reset the room, so this URL no longer works. Scan the new QR code.\n";
 
 /// Who is at the other end. The connection counts for the limits as long as this exists.
 #[derive(Clone)]
 pub struct Peer(Arc<IpAddr>);
 
-/// Whether a request is the teacher's: it comes from this machine, and names it as only this machine can. Tunnels and
-/// proxies come from this machine, too, but most keep their own name or say whom they forward.
-#[derive(Clone, Copy)]
-pub struct IsTeacher(pub bool);
+/// Why a request was let in.
+#[derive(Clone)]
+pub enum Pass {
+    Teacher,
+    Code(String),
+}
+
+impl Pass {
+    pub fn is_valid(&self, room: &Kept) -> bool {
+        match self {
+            Pass::Teacher => true,
+            Pass::Code(code) => room.is_code(code),
+        }
+    }
+}
+
+impl Peer {
+    /// The terminal shows the teacher's URL beside the QR code. A student who copies it there can't use it from the Wi-Fi.
+    fn is_teacher(&self, room: &Kept, secret: &str) -> bool {
+        self.0.is_loopback() && room.is_teachers_secret(secret)
+    }
+}
 
 #[derive(Default)]
 struct Peers(Vec<Weak<IpAddr>>);
@@ -91,25 +118,13 @@ pub async fn serve(
 }
 
 /// Keeps other websites out. They can point a name at this machine, but not an IP address.
-async fn check_names(
-    State(room): State<Arc<Room>>,
-    Extension(peer): Extension<Peer>,
-    mut request: Request,
-    next: Next,
-) -> Response {
+async fn check_names(State(room): State<Arc<Room>>, request: Request, next: Next) -> Response {
     let is_ours = |name: &str| {
         is_local(name) || name.parse::<Ipv4Addr>().is_ok() || room.invitation.names(name)
     };
     if let Some(refusal) = refusal(request.headers(), is_ours) {
         return refusal;
     }
-    let is_forwarded = request
-        .headers()
-        .keys()
-        .any(|it| it.as_str().contains("forwarded"));
-    let is_teacher =
-        peer.0.is_loopback() && !is_forwarded && refusal(request.headers(), is_local).is_none();
-    request.extensions_mut().insert(IsTeacher(is_teacher));
     next.run(request).await
 }
 
@@ -121,38 +136,59 @@ struct Code {
 
 async fn check_code(
     State(room): State<Arc<Room>>,
-    Extension(IsTeacher(is_teacher)): Extension<IsTeacher>,
-    Query(code): Query<Code>,
-    request: Request,
+    Extension(peer): Extension<Peer>,
+    Query(Code { room: code }): Query<Code>,
+    mut request: Request,
     next: Next,
 ) -> Response {
-    // A website's pictures and links have no `Origin`. Programs such as curl don't send this header either.
-    let site = request.headers().get("sec-fetch-site");
-    let is_foreign = site.is_some_and(|it| it != "none" && it != "same-origin");
-    let needs_none = is_teacher && !is_foreign && request.uri().path().starts_with("/keys");
-    match needs_none || room.invitation.has_code(&code.room) {
-        true => (
-            [(header::CACHE_CONTROL, "no-store")],
-            next.run(request).await,
-        )
-            .into_response(),
-        false => (StatusCode::FORBIDDEN, NO_CODE).into_response(),
-    }
+    let pass = {
+        let hub = room.hub();
+        let secret = cookie(request.headers(), &room.invitation.cookie_name());
+        if secret.is_some_and(|secret| peer.is_teacher(hub.kept(), secret)) {
+            Pass::Teacher
+        } else if hub.kept().is_code(&code) {
+            Pass::Code(code)
+        } else {
+            return wrong_code(hub.kept(), &code);
+        }
+    };
+    request.extensions_mut().insert(pass);
+    let response = next.run(request).await;
+    ([(header::CACHE_CONTROL, "no-store")], response).into_response()
+}
+
+fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+    // Cookies of other local sites needn't be ASCII.
+    let cookies = headers.get(header::COOKIE)?.as_bytes();
+    let mut cookies = cookies.split(|byte| *byte == b';');
+    cookies.find_map(|cookie| {
+        let (found, value) = str::from_utf8(cookie).ok()?.trim().split_once('=')?;
+        (found == name).then_some(value)
+    })
+}
+
+/// After status 410, a page deletes the data that it has stored under this code.
+fn wrong_code(room: &Kept, code: &str) -> Response {
+    let refusal = match room.is_former_code(code) {
+        true => (StatusCode::GONE, FORMER_CODE),
+        false => (StatusCode::FORBIDDEN, NO_CODE),
+    };
+    ([(header::CACHE_CONTROL, "no-store")], refusal).into_response()
 }
 
 async fn page(
     State(room): State<Arc<Room>>,
-    Extension(IsTeacher(is_teacher)): Extension<IsTeacher>,
+    Extension(peer): Extension<Peer>,
     mut request: Request,
 ) -> Response {
-    let mut response = page_or_reason(&room, is_teacher, &mut request);
+    let mut response = page_or_reason(&room, &peer, &mut request);
     // Wi-Fi can drop an idle connection without a word. The browser's next request on it would never end.
     let close = HeaderValue::from_static("close");
     response.headers_mut().insert(header::CONNECTION, close);
     response
 }
 
-fn page_or_reason(room: &Room, is_teacher: bool, request: &mut Request) -> Response {
+fn page_or_reason(room: &Room, peer: &Peer, request: &mut Request) -> Response {
     if !matches!(*request.method(), Method::GET | Method::HEAD) {
         let reason = format!("There is no key at this address. {USAGE}\n");
         return (StatusCode::NOT_FOUND, reason).into_response();
@@ -161,22 +197,28 @@ fn page_or_reason(room: &Room, is_teacher: bool, request: &mut Request) -> Respo
         *request.uri_mut() = Uri::from_static("/index.html");
     }
     let path = request.uri().path().trim_matches(['/', '.']);
-    let is_bare = path.is_empty() && request.uri().query().is_none();
-    if room.invitation.has_code(path) || is_bare && is_teacher {
-        return Redirect::temporary(&room.invitation.page()).into_response();
-    }
+    let query = request.uri().query();
+    let is_bare = path.is_empty() && query.is_none();
     if !is_bare && (matches!(path, "" | "manual") || path.contains('.')) {
         return answer(request);
     }
-    let code = Query::<Code>::try_from_uri(request.uri());
-    match is_teacher || code.is_ok_and(|it| room.invitation.has_code(&it.room)) {
-        true => {
-            let reason =
-                format!("There is nothing at this address. The page is at /<code>. {USAGE}\n");
-            (StatusCode::NOT_FOUND, reason).into_response()
-        }
-        false => (StatusCode::FORBIDDEN, NO_CODE).into_response(),
+    let hub = room.hub();
+    let kept = hub.kept();
+    let more = query.map(|query| format!("&{query}")).unwrap_or_default();
+    let to_page = Redirect::temporary(&format!("/{PAGE}?room={}{more}", kept.code));
+    if kept.is_code(path) {
+        return to_page.into_response();
     }
+    if peer.is_teacher(kept, path) {
+        let name = room.invitation.cookie_name();
+        let cookie = format!("{name}={}; {COOKIE_SCOPE}", kept.teachers_secret);
+        return ([(header::SET_COOKIE, cookie)], to_page).into_response();
+    }
+    if Query::<Code>::try_from_uri(request.uri()).is_ok_and(|it| kept.is_code(&it.room)) {
+        let reason = format!("There is nothing at this URL. The page is at /<code>. {USAGE}\n");
+        return (StatusCode::NOT_FOUND, reason).into_response();
+    }
+    wrong_code(kept, path)
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! What a room keeps when the program ends: its code, the cluster's record, and which device has which node.
+//! What a room keeps when the program ends: its codes, the cluster's record, and which device has which node.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -14,11 +14,23 @@ const VERSION: u32 = 1;
 /// Without those that look alike.
 const LETTERS: &[u8] = b"abcdefghjkmnpqrstuvwxyz23456789";
 pub const DEVICES_MAX: usize = 100;
+/// People type the students' code. The teacher's secret is a link in the terminal.
+const CODE_LETTERS: usize = 8;
+const SECRET_LETTERS: usize = 24;
+/// A device that has missed more resets than this keeps its old data.
+const FORMER_CODES_MAX: usize = 32;
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Kept {
     version: u32,
+    /// What lets students in. A reset changes it.
     pub code: String,
+    /// The codes from before the last resets, the newest first. Devices delete the data that they have stored under these.
+    #[serde(default)]
+    pub former_codes: Vec<String>,
+    /// What makes a browser the teacher's. A file that lacks it gets one when it is opened.
+    #[serde(default)]
+    pub teachers_secret: String,
     pub port: Option<u16>,
     pub url: String,
     /// It has a space, so that no cluster of tabs can have the same databases.
@@ -47,14 +59,40 @@ impl Record {
 }
 
 impl Kept {
-    /// The same room with a new cluster.
-    pub fn renewed(&self) -> Result<Self> {
+    fn new() -> Result<Self> {
         Ok(Self {
+            version: VERSION,
+            code: random(CODE_LETTERS)?,
             cluster: format!("room {}", random(5)?),
-            record: None,
-            owners: BTreeMap::new(),
-            ..self.clone()
+            ..Self::default()
         })
+    }
+
+    /// The same room with a new cluster and a new code.
+    pub fn renewed(&self) -> Result<Self> {
+        let new = Self::new()?;
+        let former_codes = [&self.code].into_iter().chain(&self.former_codes);
+        Ok(Self {
+            url: self.url.replace(&self.code, &new.code),
+            former_codes: former_codes.take(FORMER_CODES_MAX).cloned().collect(),
+            teachers_secret: self.teachers_secret.clone(),
+            port: self.port,
+            devices: self.devices.clone(),
+            ..new
+        })
+    }
+
+    pub fn is_code(&self, typed: &str) -> bool {
+        matches_secret(typed, &self.code)
+    }
+
+    pub fn is_former_code(&self, typed: &str) -> bool {
+        let mut codes = self.former_codes.iter();
+        codes.any(|code| code.eq_ignore_ascii_case(typed))
+    }
+
+    pub fn is_teachers_secret(&self, typed: &str) -> bool {
+        matches_secret(typed, &self.teachers_secret)
     }
 
     /// Gives a new device the first free name: A to Z, then AA and so on. If there are too many, those are forgotten that
@@ -83,6 +121,13 @@ impl Kept {
             self.devices.insert(secret.to_owned(), name);
         }
     }
+}
+
+/// Takes as long for a text that is nearly right as for any other.
+fn matches_secret(typed: &str, secret: &str) -> bool {
+    let pairs = typed.bytes().zip(secret.bytes());
+    let differs = pairs.fold(0, |sum, (a, b)| sum | (a.to_ascii_lowercase() ^ b));
+    typed.len() == secret.len() && differs == 0
 }
 
 fn random(length: usize) -> Result<String> {
@@ -124,12 +169,7 @@ impl RoomFile {
         let locked = lock.try_lock();
         locked.with_context(|| format!("another tabraft already serves the room in {name}"))?;
         let kept: Kept = match fs::read(path) {
-            Err(error) if error.kind() == ErrorKind::NotFound => Kept {
-                version: VERSION,
-                code: random(8)?,
-                ..Kept::default()
-            }
-            .renewed()?,
+            Err(error) if error.kind() == ErrorKind::NotFound => Kept::new()?,
             read => serde_json::from_slice(&read.with_context(|| format!("can't read {name}"))?)
                 .with_context(|| {
                     format!("{name} is no room's file: move it away to begin a new room")
@@ -137,11 +177,16 @@ impl RoomFile {
         };
         ensure!(kept.version == VERSION, "{name} is from a newer tabraft");
         ensure!(!kept.code.is_empty(), "{name} has no code");
-        Ok(Self {
+        let mut file = Self {
             path: path.to_owned(),
             kept,
             _lock: lock,
-        })
+        };
+        if file.teachers_secret.is_empty() {
+            let secret = random(SECRET_LETTERS)?;
+            file.change(|it| it.teachers_secret = secret)?;
+        }
+        Ok(file)
     }
 
     /// Makes a change, which counts only once it is on disk.
@@ -184,6 +229,10 @@ mod tests {
         RoomFile::open(&path)?.change(|it| it.port = Some(1))?;
         let mut wanted: Value = serde_json::from_str(released)?;
         wanted["port"] = 1.into();
+        let file = RoomFile::open(&path)?;
+        assert_eq!(file.teachers_secret.len(), SECRET_LETTERS);
+        wanted["teachers_secret"] = file.teachers_secret.as_str().into();
+        wanted["former_codes"] = Value::Array(Vec::new());
         assert_eq!(serde_json::from_slice::<Value>(&fs::read(path)?)?, wanted);
         Ok(())
     }

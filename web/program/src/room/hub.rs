@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 pub use self::calls::Caller;
 use self::calls::Pending;
 use self::connection::Connection;
-use super::file::{Record, RoomFile};
+use super::file::{Kept, Record, RoomFile};
 use super::frame::Frame;
 use super::locks::{Locks, Mode, News, Ticket};
 use super::protocol::{Ask, Outcome, Refusal, Request, channel_of};
@@ -52,6 +52,10 @@ impl Hub {
             calls: BTreeMap::new(),
             number: 0,
         }
+    }
+
+    pub fn kept(&self) -> &Kept {
+        &self.file
     }
 
     /// Gives a device a name, unless it has one.
@@ -173,11 +177,7 @@ impl Hub {
                     Code::Denied,
                     "Only the teacher's page can reset the room.",
                 )?;
-                let new = self.file.renewed()?;
-                self.file.change(|it| *it = new)?;
-                self.answer(ticket, &Outcome::Ok(Value::Null));
-                // Pages begin again when they see the new name.
-                self.describe(|_| true);
+                self.reset(ticket)?;
             }
             Ask::Call(device, name, args) => self.call_device(ticket, &device, &name, args)?,
             Ask::Called(id, outcome) => self.called(ticket.0, id, outcome),
@@ -188,6 +188,20 @@ impl Hub {
             Ask::Beat => me.answered_after = me.asked.take().map(|it| it.elapsed()),
         }
         Ok(None)
+    }
+
+    /// The students' connections end before the new code counts, so that only the teacher's pages learn it.
+    fn reset(&mut self, ticket: Ticket) -> Result<(), Refusal> {
+        let new = self.file.renewed()?;
+        let students = self.connections.iter().filter(|it| !it.1.device.is_teacher);
+        let students: Vec<u64> = students.map(|it| *it.0).collect();
+        students.into_iter().for_each(|it| self.leave(it));
+        self.file.change(|it| *it = new)?;
+        say!("The room was reset. Its new URL is {}", self.file.url);
+        self.answer(ticket, &Outcome::Ok(Value::Null));
+        // Pages begin again when they see the new code.
+        self.describe(|_| true);
+        Ok(())
     }
 
     fn lock(&mut self, ticket: Ticket, name: String, mode: Mode) -> Result<(), Refusal> {
@@ -283,6 +297,8 @@ impl Hub {
         };
         let mut message = json!({ "room": {
             "cluster": file.cluster,
+            "code": file.code,
+            "formerCodes": file.former_codes,
             "url": file.url,
             "tickMs": self.tick_ms,
             "record": file.record,

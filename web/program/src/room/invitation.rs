@@ -3,14 +3,15 @@
 use std::io::IsTerminal;
 use std::sync::Arc;
 
-use anyhow::{Context, Result};
+use anyhow::{Result, ensure};
 use axum::extract::State;
-use axum::http::header;
+use axum::http::{StatusCode, header};
 use axum::response::IntoResponse;
 use qrcode::QrCode;
 use qrcode::render::{svg, unicode};
 
 use super::Room;
+use super::file::Kept;
 
 /// Another name of the page. At `/`, a service worker may answer with a build that knows no rooms.
 pub const PAGE: &str = "room.html";
@@ -19,8 +20,6 @@ pub struct Invitation {
     /// This machine's names. The first is the likeliest.
     hosts: Vec<String>,
     port: u16,
-    code: String,
-    qr: QrCode,
 }
 
 /// Checks the value of `--address`.
@@ -35,44 +34,33 @@ pub fn host(text: &str) -> Result<String, &'static str> {
 }
 
 impl Invitation {
-    pub fn new(hosts: Vec<String>, port: u16, code: &str) -> Result<Self> {
-        let host = hosts
-            .first()
-            .context("this machine is in no network: connect it, or add --loopback")?;
-        let qr = QrCode::new(url(host, port, code))?;
-        Ok(Self {
-            hosts,
-            port,
-            code: code.to_owned(),
-            qr,
-        })
+    pub fn new(hosts: Vec<String>, port: u16) -> Result<Self> {
+        ensure!(
+            !hosts.is_empty(),
+            "this machine is in no network: connect it, or add --loopback"
+        );
+        Ok(Self { hosts, port })
     }
 
-    pub fn url(&self) -> String {
-        url(&self.hosts[0], self.port, &self.code)
+    pub fn url(&self, room: &Kept) -> String {
+        url(&self.hosts[0], self.port, &room.code)
     }
 
-    pub fn teachers_url(&self) -> String {
-        url("127.0.0.1", self.port, &self.code)
+    pub fn teachers_url(&self, room: &Kept) -> String {
+        url("127.0.0.1", self.port, &room.teachers_secret)
     }
 
-    /// Where these short addresses lead.
-    pub fn page(&self) -> String {
-        format!("/{PAGE}?room={}", self.code)
+    /// The cookie with the teacher's secret. Browsers share cookies between ports, so each room needs its own name.
+    pub fn cookie_name(&self) -> String {
+        format!("tabraft-teacher-{}", self.port)
     }
 
     pub fn names(&self, host: &str) -> bool {
         self.hosts[0].eq_ignore_ascii_case(host)
     }
 
-    /// Takes as long for a code that is nearly right as for any other.
-    pub fn has_code(&self, typed: &str) -> bool {
-        let pairs = typed.bytes().zip(self.code.bytes());
-        let differs = pairs.fold(0, |sum, (a, b)| sum | (a.to_ascii_lowercase() ^ b));
-        typed.len() == self.code.len() && differs == 0
-    }
-
-    pub fn print(&self) {
+    pub fn print(&self, room: &Kept) -> Result<()> {
+        let qr = QrCode::new(&room.url)?;
         // Cameras expect black on white, whatever the terminal's colours are.
         let has_colours = std::io::stdout().is_terminal()
             && anstyle_query::windows::enable_ansi_colors() != Some(false);
@@ -80,16 +68,16 @@ impl Invitation {
             true => ("\x1b[30;107m", "\x1b[0m"),
             false => ("", ""),
         };
-        for line in self.qr.render::<unicode::Dense1x2>().build().lines() {
+        for line in qr.render::<unicode::Dense1x2>().build().lines() {
             say!("{on}{line}{off}");
         }
         say!(
-            "Open {} on this machine. That is the teacher's page.",
-            self.teachers_url()
+            "Open {} on this machine. That is the teacher's page: keep its URL to yourself.",
+            self.teachers_url(room)
         );
         say!(
             "Everyone else joins the same Wi-Fi, then scans the code or opens {}",
-            self.url()
+            room.url
         );
         if let others @ [_, ..] = &self.hosts[1..] {
             say!(
@@ -98,6 +86,7 @@ impl Invitation {
             );
         }
         say!("Everyone with this address can read and write. Nothing is encrypted.");
+        Ok(())
     }
 }
 
@@ -105,7 +94,9 @@ fn url(host: &str, port: u16, code: &str) -> String {
     format!("http://{host}:{port}/{code}")
 }
 
-pub async fn picture(State(room): State<Arc<Room>>) -> impl IntoResponse {
-    let picture = room.invitation.qr.render::<svg::Color>().build();
-    ([(header::CONTENT_TYPE, "image/svg+xml")], picture)
+pub async fn picture(State(room): State<Arc<Room>>) -> Result<impl IntoResponse, StatusCode> {
+    let url = room.hub().kept().url.clone();
+    let qr = QrCode::new(url).map_err(|_| StatusCode::INTERNAL_SERVER_ERROR)?;
+    let picture = qr.render::<svg::Color>().build();
+    Ok(([(header::CONTENT_TYPE, "image/svg+xml")], picture))
 }

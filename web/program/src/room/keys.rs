@@ -22,7 +22,7 @@ use super::protocol::{Outcome, Refusal};
 type Answer = Result<Response, Refusal>;
 
 const MISSING: (StatusCode, &str) = (StatusCode::NOT_FOUND, "There is no such key.\n");
-pub const USAGE: &str = "Use PUT, GET or DELETE with /keys/<key>, for example: curl -X PUT -d hello <address>/keys/my-key";
+pub const USAGE: &str = "Use PUT, GET or DELETE with /keys/<key>, for example: curl -X PUT -d hello '<address>/keys/my-key?room=<code>'";
 /// How many bytes of values may be on their way through a page. Small values don't count, so large ones can't keep them out.
 const WRITING_BYTES_MAX: usize = 4 * VALUE_BYTES_MAX;
 const SMALL_BYTES: usize = 4 << 10;

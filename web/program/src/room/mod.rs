@@ -45,7 +45,7 @@ pub struct Options {
     /// Accept only this machine, to try a room with several browsers
     #[arg(long, requires = "share")]
     loopback: bool,
-    /// Where the room's code and members are kept
+    /// Where the room's codes and members are kept
     #[arg(
         long,
         requires = "share",
@@ -87,8 +87,8 @@ pub fn run(options: &Options, port: Option<u16>, opens: bool) -> Result<()> {
         // Browsers store data by address, so the port must stay the same.
         let listener = serve::listen(interface, port.or(file.port)).await?;
         let port = listener.local_addr()?.port();
-        let invitation = Invitation::new(hosts, port, &file.code)?;
-        let url = invitation.url();
+        let invitation = Invitation::new(hosts, port)?;
+        let url = invitation.url(&file);
         if is_spread && file.url != url {
             say!(
                 "This room was at {} before. Nodes that ran there can't find their data here.",
@@ -96,13 +96,13 @@ pub fn run(options: &Options, port: Option<u16>, opens: bool) -> Result<()> {
             );
         }
         file.change(|it| (it.port, it.url) = (Some(port), url))?;
-        invitation.print();
+        invitation.print(&file)?;
         say!(
             "Press Ctrl-C to stop. The room is kept in {}.",
             options.room_file.display()
         );
         if opens {
-            serve::open_browser(&invitation.teachers_url())?;
+            serve::open_browser(&invitation.teachers_url(&file))?;
         }
         let hub = Mutex::new(Hub::new(file, options.tick_ms));
         let room = Arc::new(Room {

@@ -5,7 +5,7 @@
 //!
 //! - `{id, ok}` or `{id, error}`: the [`Outcome`] of a request
 //! - `{stolen}`: the lock that was requested with this id has another holder
-//! - `{room}`: the record and the devices, whenever they change
+//! - `{room}`: the code, the record and the devices, whenever they change
 //! - `{call: {id, name, args}}`: a call of `window.tabraft`, to be answered with [`Ask::Called`]
 //! - `{beat}`: to be answered with [`Ask::Beat`]
 
@@ -17,7 +17,7 @@ use super::file::Record;
 use super::locks::Mode;
 
 /// Raise it when a message changes, also in `www/room/socket.js`.
-pub const VERSION: u32 = 2;
+pub const VERSION: u32 = 3;
 /// The kind of a message that its sender repeats if it is lost. Also in `www/room/channels.js`.
 const LOSSY: u8 = 2;
 

@@ -18,7 +18,7 @@ use serde::Deserialize;
 use tokio::time::{Instant, sleep_until};
 
 use super::Room;
-use super::door::{IsTeacher, Peer};
+use super::door::{Pass, Peer};
 use super::frame::{Frame, HEADER_BYTES, PAGE, Stream};
 use super::hub::connection::{Connection, Device};
 use super::outbox::Outbox;
@@ -54,7 +54,7 @@ pub struct Hello {
 pub async fn open(
     State(room): State<Arc<Room>>,
     Extension(peer): Extension<Peer>,
-    Extension(IsTeacher(is_teacher)): Extension<IsTeacher>,
+    Extension(pass): Extension<Pass>,
     Query(hello): Query<Hello>,
     headers: HeaderMap,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
@@ -86,7 +86,7 @@ pub async fn open(
     let device = Device {
         secret: hello.device,
         kind: kind.map_or("browser", |it| it.1),
-        is_teacher,
+        is_teacher: matches!(pass, Pass::Teacher),
         outbox: Outbox::default(),
     };
     let upgrade = upgrade
@@ -95,7 +95,11 @@ pub async fn open(
     upgrade
         .read_buffer_size(BUFFER_BYTES)
         .on_upgrade(async move |socket| {
-            relay(Streams::new(&room, device), socket).await;
+            // The room may have been reset during the handshake.
+            let is_valid = pass.is_valid(room.hub().kept());
+            if is_valid {
+                relay(Streams::new(&room, device), socket).await;
+            }
             drop(peer);
         })
 }

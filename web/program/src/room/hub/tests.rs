@@ -118,18 +118,37 @@ fn only_the_teacher_begins_resets_and_gives_nodes() {
     for ask in [
         json!({ "swap": [null, record(&[1])] }),
         json!({ "call": ["B", "addNode", []] }),
-        json!("reset"),
     ] {
         assert_eq!(phone.ask(&mut hub, ask.clone()), "DENIED");
         assert_ne!(teacher.ask(&mut hub, ask), "DENIED");
     }
-    assert!(hub.file.cluster != before && hub.file.record.is_none());
+    assert_eq!(phone.ask(&mut hub, json!("reset")), "DENIED");
     assert_eq!(
         teacher.ask(&mut hub, json!({ "call": ["B", "reset", []] })),
         "DENIED"
     );
     hub.leave(phone.0);
     assert_eq!(teacher.answer(), "TIMEOUT");
+    assert_eq!(teacher.ask(&mut hub, json!("reset")), Value::Null);
+    assert!(hub.file.cluster != before && hub.file.record.is_none());
+}
+
+#[test]
+fn a_reset_shuts_the_students_out() {
+    let (_folder, mut hub) = room();
+    let [mut teacher, mut phone] = ["teacher", "phone"].map(|it| Page::of(&mut hub, it));
+    let before = hub.kept().clone();
+    let reset = json!({ "id": 1, "ask": "reset" }).to_string();
+    hub.hear(teacher.0, Frame::Json(reset.into()));
+    let after = hub.kept().clone();
+    assert!(!after.is_code(&before.code) && after.is_former_code(&before.code));
+    assert!(after.is_teachers_secret(&before.teachers_secret));
+    let learns_code = |page: &mut Page| {
+        let mut frames = page.heard().into_iter();
+        frames.any(|frame| String::from_utf8_lossy(frame.content()).contains(&after.code))
+    };
+    assert!(learns_code(&mut teacher) && !learns_code(&mut phone));
+    assert_eq!(phone.ask(&mut hub, json!("record")), "none");
 }
 
 #[test]

@@ -93,7 +93,7 @@ pub fn RoomReset(client: Client) -> impl IntoView {
     view! {
         <section aria-labelledby="reset-title">
             <h2 id="reset-title">"Reset the room"</h2>
-            <p>"The teacher can start an empty cluster at the same URL."</p>
+            <p>"A reset starts an empty cluster with a new URL. Students must scan the new QR code to join it."</p>
             <label class="check">
                 <input type="checkbox" data-testid="room-reset-sure" bind:checked=is_sure />
                 <span>"Delete all keys and nodes, on all devices"</span>
