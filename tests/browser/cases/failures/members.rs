@@ -228,3 +228,14 @@ pub async fn hopeless_transfers_are_refused(case: &Case) -> Result<()> {
     tab.claims("sentence", "Hung").await?;
     refuses("disk").await
 }
+
+/// A round trip between two nodes takes 1.6 seconds. The calls that need a majority still work, with their default timeouts.
+pub async fn members_change_over_slow_links(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    let slow = json!([{ "tickMs": 500, "linkDelayMs": 800 }]);
+    tab.call("configure", slow).await?;
+    let calls = "await tabraft.exportSnapshot();
+        await tabraft.removeNode(await tabraft.addNode())";
+    let calls = tab.begin(calls, Value::Null).await?;
+    calls.outcome(4 * SOON).await.map(drop)
+}

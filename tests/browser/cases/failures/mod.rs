@@ -60,6 +60,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, salvage::commit_lag),
     entry!(CHROMIUM, fencing::same_id_twice).quick(),
     entry!(CHROMIUM, members::sizes),
+    entry!(CHROMIUM, members::members_change_over_slow_links).waiting(),
     entry!(CHROMIUM, members::forgotten_never_votes).quick(),
     entry!(CHROMIUM, members::damaged_replaced).quick(),
     entry!(CHROMIUM of ALL, repairs::clusters_and_repairs).quick(),

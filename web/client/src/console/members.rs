@@ -9,7 +9,7 @@ use super::results::{file, number, object};
 use crate::control::{Control, snapshots};
 use model::ApiError;
 use model::api::status::NODES_MAX;
-use model::cluster::membership::{self, Goal};
+use model::cluster::membership::Goal;
 
 const ADD: Options = Options {
     decisive: &["learner"],
@@ -37,7 +37,7 @@ pub fn install(api: &Api) {
         };
         args.check_options(options, &ADD)?;
         let learner = args.flag(options, "learner")?.unwrap_or(false);
-        let timeout_ms = args.timeout_ms(options, membership::TIMEOUT_MS)?;
+        let timeout_ms = args.timeout_ms(options, me.members.default_timeout_ms())?;
         Ok(number(
             me.members
                 .change_within(Goal::Add { id, learner }, timeout_ms)
@@ -97,7 +97,7 @@ pub fn install(api: &Api) {
 async fn change(control: &Control, args: Arguments, goal: fn(u64) -> Goal) -> super::Outcome {
     let goal = goal(args.node(0, "id")?);
     args.check_options(1, &TIMED)?;
-    let timeout_ms = args.timeout_ms(1, membership::TIMEOUT_MS)?;
+    let timeout_ms = args.timeout_ms(1, control.members.default_timeout_ms())?;
     let node = control.members.change_within(goal, timeout_ms).await?;
     Ok(if let Goal::Replace(_) = goal {
         number(node)

@@ -23,6 +23,7 @@ use model::Code;
 use model::api::notice::Cause;
 use model::cluster::revival;
 use model::cluster::state::ClusterState;
+use model::cluster::time_limit::TimeLimit;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::{self, TabId};
 use model::protocol::simulated::ToSimulation;
@@ -115,7 +116,7 @@ impl Peers {
     pub fn links_for_nodes(&self) -> Vec<FaultyLink> {
         FaultyLink::join(
             self.state().links.faults(),
-            self.page.settings.borrow().get().all_links,
+            self.page.layers().get().all_links,
         )
     }
 
@@ -171,6 +172,14 @@ impl Peers {
         });
     }
 
+    pub fn election_timeout_ms(&self) -> u64 {
+        self.page.settings.borrow().get().timeout_ms()
+    }
+
+    pub fn time_limit_ms(&self, limit: TimeLimit) -> f64 {
+        limit.ms(self.election_timeout_ms())
+    }
+
     /// Sends a request to the leader, or only to `node`. Errors come with their likely cause.
     pub async fn request(
         &self,
@@ -181,6 +190,7 @@ impl Peers {
         let options = CallOptions {
             node,
             timeout_ms,
+            is_timeout_exact: true,
             ..CallOptions::default()
         };
         self.call(operation, options).await
@@ -191,6 +201,7 @@ impl Peers {
         operation: Operation,
         options: CallOptions,
     ) -> Result<Answer, ApiError> {
+        let options = options.in_network(self.election_timeout_ms());
         let requests = self.connected().await?.requests;
         if matches!(operation, Operation::Write(_)) {
             self.held_writes.wait().await;

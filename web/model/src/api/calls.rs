@@ -1,5 +1,7 @@
 //! Reads and writes: their options and their results.
 
+use crate::cluster::time_limit::TimeLimit;
+
 /// The position of a committed write in the log.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Written {
@@ -21,6 +23,8 @@ pub enum Consistency {
 #[derive(Clone, Copy, Debug)]
 pub struct CallOptions {
     pub timeout_ms: f64,
+    /// Whether that timeout also holds in a slow network. See [`CallOptions::in_network`].
+    pub is_timeout_exact: bool,
     /// The node to ask instead of the leader.
     pub node: Option<u64>,
     pub consistency: Consistency,
@@ -32,9 +36,23 @@ impl Default for CallOptions {
     fn default() -> Self {
         Self {
             timeout_ms: 5000.0,
+            is_timeout_exact: false,
             node: None,
             consistency: Consistency::Linearizable,
             ticket: None,
         }
+    }
+}
+
+impl CallOptions {
+    /// Lengthens the timeout if the cluster's network may need more time. A call takes up to two round trips between nodes:
+    /// a first write opens a session, and a follower's read asks the leader.
+    pub fn in_network(mut self, election_timeout_ms: u64) -> Self {
+        let limit = TimeLimit {
+            election_timeouts: if self.is_timeout_exact { 0 } else { 2 },
+            least_ms: self.timeout_ms,
+        };
+        self.timeout_ms = limit.ms(election_timeout_ms);
+        self
     }
 }

@@ -41,6 +41,7 @@ impl World {
         }
         let mut context = Context {
             now_ms: self.now_ms as f64,
+            election_timeout_ms: 500,
             cluster: &cluster,
             unfinished: &mut self.operator.unfinished,
         };

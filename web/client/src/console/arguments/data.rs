@@ -37,6 +37,7 @@ impl Arguments {
         let timeout_ms = options.timeout_ms().map_err(unreadable)?;
         if !timeout_ms.is_undefined() {
             call.timeout_ms = whole(&timeout_ms, "timeoutMs", 1.0, TIMEOUT_MS_MAX)?;
+            call.is_timeout_exact = true;
         }
         let node = options.node().map_err(unreadable)?;
         if !node.is_undefined() {

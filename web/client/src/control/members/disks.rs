@@ -5,6 +5,7 @@ use gloo_timers::future::TimeoutFuture;
 use super::Members;
 use browser::deadline::Deadline;
 use browser::lock::{self, Mode};
+use model::cluster::time_limit::TimeLimit;
 use model::protocol::messages::TabMessage;
 use model::protocol::names;
 use model::recording::event::Occurrence;
@@ -15,8 +16,11 @@ use storage::registry::{self, RegistryError};
 /// How often to try to prepare a disk while an old node of the same id has its lock, and the pause.
 const CREATE_TRIES: usize = 20;
 const CREATE_RETRY_MS: u32 = 50;
-/// How long confirming a removal may take before the disk is wiped, in milliseconds.
-const CONFIRM_MS: f64 = 2_000.0;
+/// How long confirming a removal may take before the disk is wiped.
+const CONFIRM: TimeLimit = TimeLimit {
+    election_timeouts: 2,
+    least_ms: 2_000.0,
+};
 /// How long a crashed node may keep its lock, in milliseconds.
 const CRASH_MS: f64 = 10_000.0;
 
@@ -60,7 +64,7 @@ impl Members {
             is_gone && state.record.members.contains(&id) && state.check_quorum("").is_ok()
         };
         if is_unrecorded && peers.backend.has_disk(id) {
-            self.record_removal(id, CONFIRM_MS).await;
+            self.record_removal(id, peers.time_limit_ms(CONFIRM)).await;
         }
         self.erase(id).await
     }

@@ -20,7 +20,9 @@ use super::peers::Peers;
 use browser::clock::within;
 use browser::deadline::call_clock_ms;
 use model::api::notice::Cause;
-use model::cluster::membership::{Change, Context, Goal, Input, Output, TIMEOUT_MS, Unfinished};
+use model::cluster::membership::{
+    Change, Context, Goal, Input, Output, TIME_LIMIT, TIMEOUT_MS, Unfinished,
+};
 use model::protocol::messages::{Action, NodeCommand};
 use model::recording::event::Occurrence;
 use model::{ApiError, Code};
@@ -63,7 +65,11 @@ impl Members {
 
     /// Returns the node that the change was about. If it fails, the same call continues it.
     pub async fn change(&self, goal: Goal) -> Result<u64, ApiError> {
-        self.change_within(goal, TIMEOUT_MS).await
+        self.change_within(goal, self.default_timeout_ms()).await
+    }
+
+    pub fn default_timeout_ms(&self) -> f64 {
+        self.peers.time_limit_ms(TIME_LIMIT)
     }
 
     pub async fn change_within(&self, goal: Goal, timeout_ms: f64) -> Result<u64, ApiError> {
@@ -76,9 +82,11 @@ impl Members {
         while self.cancellations.get() == cancellations {
             // A page closes when its cluster starts over.
             self.peers.connected().await?;
+            let election_timeout_ms = self.peers.election_timeout_ms();
             let output = change.handle(
                 &mut Context {
                     now_ms: call_clock_ms(),
+                    election_timeout_ms,
                     cluster: &self.peers.state(),
                     unfinished: &mut self.unfinished.borrow_mut(),
                 },
@@ -163,7 +171,7 @@ impl Members {
             Output::Start(id) => self.start_in_time(id, self.nodes.start(id)).await?,
             Output::Stop(id) => {
                 if let Err(error) = self.nodes.call(id, Action::Stop).await
-                    && error.code != Code::NotRunning
+                    && !matches!(error.code, Code::NotRunning | Code::Removed)
                 {
                     peers.page.notices.add(
                         Cause::Error(error.code),

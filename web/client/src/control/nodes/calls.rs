@@ -16,6 +16,7 @@ use model::api::notice::Cause;
 use model::archive::ARCHIVE;
 use model::protocol::messages::{Action, CommandResult, NodeCommand, Reply};
 use model::protocol::simulated::ToSimulation;
+use model::worker::host::HANDOVER;
 use model::{ApiError, Code};
 
 /// How long to wait for the reply to a call after its node has ended, in milliseconds.
@@ -74,7 +75,16 @@ impl Nodes {
     }
 
     pub(crate) async fn call(&self, id: u64, action: Action) -> Reply {
-        self.call_within(id, action, CALL_TIMEOUT_MS).await
+        self.call_within(id, action, self.timeout_ms(action)).await
+    }
+
+    /// How long another tab may take for a call. A leader hands over before it shuts down.
+    pub(super) fn timeout_ms(&self, action: Action) -> u32 {
+        let handover_ms = self.peers.time_limit_ms(HANDOVER) as u32;
+        match action {
+            Action::Stop | Action::HandOver => CALL_TIMEOUT_MS.max(2 * handover_ms),
+            _ => CALL_TIMEOUT_MS,
+        }
     }
 
     async fn call_within(&self, id: u64, action: Action, timeout_ms: u32) -> Reply {

@@ -1,5 +1,7 @@
 //! Moves a node to this tab.
 
+use std::future::pending;
+
 use wasm_bindgen_futures::spawn_local;
 
 use super::Nodes;
@@ -34,7 +36,15 @@ impl Nodes {
             .await;
         // Once the worker waits, it is in the lock's queue.
         if let Some(connection) = self.peers.connection().filter(|_| is(Phase::Waiting))
-            && let Err(error) = connection.tabs.call(id, Action::HandOver).await
+            && let Err(error) = connection
+                .tabs
+                .call_within(
+                    id,
+                    Action::HandOver,
+                    self.timeout_ms(Action::HandOver),
+                    pending(),
+                )
+                .await
             && is(Phase::Waiting)
         {
             self.local.set_waiting(id, &error.message);

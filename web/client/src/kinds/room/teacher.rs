@@ -7,16 +7,23 @@ use crate::control::peers::Peers;
 use browser::clock::within;
 use browser::deadline::Deadline;
 use model::cluster::membership::Goal;
+use model::cluster::time_limit::TimeLimit;
 use model::{ApiError, Code};
 
 /// With five voters, two devices can be away. More would mostly add traffic.
 const VOTERS: usize = 5;
 /// With fewer, none can be away.
 const VOTERS_MIN: usize = 3;
-/// After so many milliseconds, no more devices are tried.
-const SPREAD_MS: f64 = 60_000.0;
-/// How long a device may take for a step that can be left out, in milliseconds.
-const OPTIONAL_MS: u32 = 5_000;
+/// After this time, no more devices are tried.
+const SPREAD: TimeLimit = TimeLimit {
+    election_timeouts: 40,
+    least_ms: 60_000.0,
+};
+/// How long a device may take for a step that can be left out.
+const OPTIONAL: TimeLimit = TimeLimit {
+    election_timeouts: 3,
+    least_ms: 5_000.0,
+};
 
 /// A device that could not run a node.
 #[derive(Clone)]
@@ -76,7 +83,7 @@ impl Teacher {
             let has_vote = self.running_on(it, &voters).is_some();
             (!has_vote, failed_before.contains(&it.name), round_trip_ms)
         });
-        let deadline = Deadline::after(SPREAD_MS);
+        let deadline = Deadline::after(self.peers.time_limit_ms(SPREAD));
         let mut chosen = Vec::new();
         for device in present {
             if chosen.len() == VOTERS || deadline.is_over() {
@@ -104,7 +111,7 @@ impl Teacher {
         for &id in chosen.iter().filter(|id| !room.own_nodes().contains(id)) {
             let transfer = self
                 .members
-                .change_within(Goal::TransferLeader(id), OPTIONAL_MS.into());
+                .change_within(Goal::TransferLeader(id), self.optional_ms().into());
             if transfer.await.is_ok() {
                 break;
             }
@@ -115,6 +122,10 @@ impl Teacher {
             .iter()
             .filter(|it| self.running_on(it, &voters).is_some());
         Ok(voting.map(|it| it.name.clone()).collect())
+    }
+
+    fn optional_ms(self) -> u32 {
+        self.peers.time_limit_ms(OPTIONAL) as u32
     }
 
     /// One of these nodes that runs on the device.
@@ -152,7 +163,7 @@ impl Teacher {
             .flat_map(|it| &it.nodes)
             .filter(|id| !before.nodes.contains(id))
         {
-            drop(within(self.take_away(id), OPTIONAL_MS).await);
+            drop(within(self.take_away(id), self.optional_ms()).await);
         }
     }
 
@@ -185,11 +196,11 @@ impl Teacher {
     async fn remove_voter(self, id: u64) -> Result<(), ApiError> {
         self.members.change(Goal::Remove(id)).await?;
         // A device that doesn't answer keeps its data.
-        drop(within(self.members.wipe(id), OPTIONAL_MS).await);
+        drop(within(self.members.wipe(id), self.optional_ms()).await);
         Ok(())
     }
 
-    /// Begins a new, empty cluster. All pages reload, and delete the old one's data.
+    /// Begins a new, empty cluster with a new code. All pages delete the old one's data, and only the teacher's stay in the room.
     pub async fn reset_room(self) -> Result<(), ApiError> {
         server::ask("reset", &[]).await.map(drop)
     }

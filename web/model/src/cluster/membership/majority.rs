@@ -9,9 +9,6 @@ use super::{Change, Context, Output};
 use crate::{ApiError, Code};
 use tabraft::wire::Quorum;
 
-/// How long voters have to answer, in milliseconds.
-const PROBE_MS: f64 = 3_000.0;
-
 #[derive(Clone, Copy, Debug)]
 pub(super) enum VoterChange {
     Add(u64),
@@ -76,10 +73,12 @@ impl Change {
         if nodes.len() < new.majority() {
             return Err(new.refusal(&nodes));
         }
+        // A follower's read takes a round trip more than the leader's.
+        let probe_ms = 2.0 * self.request_ms(context);
         let probe = Output::Probe {
             nodes,
             needed: new.majority(),
-            timeout_ms: (self.deadline_ms - context.now_ms).clamp(1.0, PROBE_MS),
+            timeout_ms: (self.deadline_ms - context.now_ms).clamp(1.0, probe_ms),
         };
         Ok(vec![Do(probe), Step::CountReached(new)])
     }

@@ -31,10 +31,16 @@ use self::steps::Step;
 use self::unfinished::Begun;
 pub use self::unfinished::Unfinished;
 use crate::cluster::state::ClusterState;
+use crate::cluster::time_limit::TimeLimit;
 use crate::{ApiError, Code};
 
-/// The default time limit of a change, in milliseconds.
+/// The default time limit of a change in a fast network, in milliseconds.
 pub const TIMEOUT_MS: f64 = 15_000.0;
+/// The default time limit of a change. Replacing a node takes about twenty round trips.
+pub const TIME_LIMIT: TimeLimit = TimeLimit {
+    election_timeouts: 20,
+    least_ms: TIMEOUT_MS,
+};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Goal {
@@ -125,6 +131,7 @@ pub enum Output {
 /// What a change may read and change besides its own state.
 pub struct Context<'a> {
     pub now_ms: f64,
+    pub election_timeout_ms: u64,
     pub cluster: &'a ClusterState,
     pub unfinished: &'a mut Unfinished,
 }
@@ -133,6 +140,8 @@ pub struct Change {
     goal: Goal,
     timeout_ms: f64,
     deadline_ms: f64,
+    /// The time limit of the last confirmation that has timed out, or 0.
+    too_short_ms: f64,
     /// What is left to do. A step may put others in front.
     steps: VecDeque<Step>,
     /// The output whose result comes next.
@@ -158,6 +167,7 @@ impl Change {
             goal,
             timeout_ms,
             deadline_ms: now_ms + timeout_ms,
+            too_short_ms: 0.0,
             steps: goal.first_steps().into(),
             awaited: None,
             node: 0,
@@ -200,7 +210,12 @@ impl Change {
             (_, Input::Confirmed(report)) => self.report = Some(report),
             (_, Input::Reached(nodes)) => self.reached = nodes,
             (_, Input::Reserved(id)) => self.node = id,
-            (Some(Output::Confirm { .. }), _) => self.prepend(vec![Step::RetryConfirm]),
+            (Some(Output::Confirm { timeout_ms, .. }), input) => {
+                if matches!(input, Input::Failed(error) if error.code == Code::Timeout) {
+                    self.too_short_ms = timeout_ms;
+                }
+                self.prepend(vec![Step::RetryConfirm]);
+            }
             (Some(Output::Propose { .. }), Input::Failed(error)) => self.refusal = Some(error),
             // The node is removed, so there is nothing to continue.
             (Some(Output::Wipe(_)), Input::Failed(error)) => {

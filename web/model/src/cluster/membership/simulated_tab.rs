@@ -16,6 +16,7 @@ pub struct Tab {
     pub world: World,
     pub cluster: ClusterState,
     pub unfinished: Unfinished,
+    pub election_timeout_ms: u64,
     requests: u64,
     pub repeated: usize,
     /// How often a leader was told to hand over.
@@ -24,11 +25,15 @@ pub struct Tab {
 
 impl Tab {
     pub fn new(seed: u64, nodes: u64) -> Self {
+        Self::with_tick(seed, nodes, 50)
+    }
+
+    pub fn with_tick(seed: u64, nodes: u64, tick_ms: u64) -> Self {
         let mut world = World::new(Settings {
             seed,
             cluster: 1,
             limits: Limits::default(),
-            tick_ms: Some(50),
+            tick_ms: Some(tick_ms),
             origin: Origin::default(),
             durability: Durability::Strict,
         });
@@ -40,11 +45,12 @@ impl Tab {
             world,
             cluster,
             unfinished: Unfinished::default(),
+            election_timeout_ms: tick_ms * node::ELECTION_TICKS as u64,
             requests: 0,
             repeated: 0,
             transfers: 0,
         };
-        tab.wait(3_000);
+        tab.wait(60 * tick_ms);
         tab
     }
 
@@ -166,6 +172,7 @@ impl Tab {
             let now_ms = self.world.agenda.now() as f64;
             let mut context = Context {
                 now_ms,
+                election_timeout_ms: self.election_timeout_ms,
                 cluster: &self.cluster,
                 unfinished: &mut self.unfinished,
             };

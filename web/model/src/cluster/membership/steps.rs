@@ -7,17 +7,28 @@ use tabraft::wire::{MemberChange, Membership};
 use self::Step::Do;
 use super::majority::{NewVoters, VoterChange};
 use super::{Change, Context, Output, transfer};
+use crate::cluster::time_limit::TimeLimit;
 use crate::{ApiError, Code};
 
-/// How long one request may take, and the pause before its retry, in milliseconds.
-const REQUEST_MS: f64 = 1_500.0;
+/// How long one request to the leader may take at first.
+const REQUEST: TimeLimit = TimeLimit {
+    election_timeouts: 2,
+    least_ms: 1_500.0,
+};
+/// The pause before a request is repeated.
 const RETRY: Step = Do(Output::Sleep { ms: 20 });
 /// The pause between two checks of a node's progress.
 const POLL: Step = Do(Output::Sleep { ms: 50 });
 /// How long one attempt to transfer leadership may take. Raft aborts it after an election timeout.
-const TRANSFER_MS: f64 = 1_000.0;
-/// How long a removed node may take to end by itself, in milliseconds.
-const END_MS: f64 = 2_000.0;
+const TRANSFER: TimeLimit = TimeLimit {
+    election_timeouts: 2,
+    least_ms: 1_000.0,
+};
+/// How long a removed node may take to end by itself.
+const END: TimeLimit = TimeLimit {
+    election_timeouts: 2,
+    least_ms: 2_000.0,
+};
 /// How many entries a learner may lack when it is promoted. Nodes accept more, because other
 /// clients keep writing.
 const LAG_MAX: u64 = 500;
@@ -77,6 +88,9 @@ impl Change {
         let (now_ms, cluster) = (context.now_ms, context.cluster);
         let is_late = now_ms >= self.deadline_ms;
         let left_ms = (self.deadline_ms - now_ms).max(1.0);
+        let request_ms = self.request_ms(context).min(left_ms);
+        let transfer_ms = TRANSFER.ms(context.election_timeout_ms);
+        let end_ms = END.ms(context.election_timeout_ms);
         Ok(match step {
             Do(_) => vec![step],
             Step::Check => self.check(context)?,
@@ -91,7 +105,7 @@ impl Change {
             Step::Confirm => match cluster.leader() {
                 Some(leader) => vec![Do(Output::Confirm {
                     leader,
-                    timeout_ms: left_ms.min(REQUEST_MS),
+                    timeout_ms: request_ms,
                 })],
                 None => vec![Step::RetryConfirm],
             },
@@ -149,11 +163,11 @@ impl Change {
                         Do(Output::Transfer {
                             leader: leader.id,
                             to,
-                            timeout_ms: TRANSFER_MS,
+                            timeout_ms: transfer_ms.min(left_ms),
                         }),
                         Step::Transfer {
                             to,
-                            retry_at_ms: now_ms + TRANSFER_MS,
+                            retry_at_ms: now_ms + transfer_ms,
                             needed_index: leader.last_index,
                         },
                     ]
@@ -179,7 +193,7 @@ impl Change {
                 ],
                 Some(_) if !cluster.is_running(id) => vec![],
                 // Until most of the others know of the removal, they may need its vote.
-                Some(since) if now_ms - since >= END_MS && cluster.is_removal_known(id) => {
+                Some(since) if now_ms - since >= end_ms && cluster.is_removal_known(id) => {
                     vec![Do(Output::Stop(id))]
                 }
                 Some(_) if is_late => vec![],
@@ -200,7 +214,7 @@ impl Change {
             Step::Run(id) if self.is_member(id)? => vec![Do(Output::Start(id))],
             Step::Run(id) => vec![Do(Output::Create(id))],
 
-            Step::Compare(changes) => self.compare(changes, left_ms)?,
+            Step::Compare(changes) => self.compare(changes, request_ms)?,
             Step::CheckLag => self.check_lag(cluster.is_running(self.node), is_late)?,
             Step::HandOver(id) if cluster.leader() == Some(id) => self.hand_over(id)?,
             Step::HandOver(_) => vec![],
@@ -210,6 +224,13 @@ impl Change {
                 index: self.confirmed()?.applied,
             })],
         })
+    }
+
+    /// How long one request to the leader may take. That doubles after each timeout, because a leader keeps its followers as
+    /// long as its heartbeats arrive regularly, even if they take longer than an election timeout.
+    pub(super) fn request_ms(&self, context: &Context) -> f64 {
+        let first_ms = REQUEST.ms(context.election_timeout_ms);
+        first_ms.max(2.0 * self.too_short_ms)
     }
 
     /// The leader's status, for the steps that come after a confirmation.
@@ -222,7 +243,11 @@ impl Change {
     }
 
     /// Proposes those of the changes that aren't in effect.
-    fn compare(&mut self, changes: Vec<MemberChange>, left_ms: f64) -> Result<Vec<Step>, ApiError> {
+    fn compare(
+        &mut self,
+        changes: Vec<MemberChange>,
+        timeout_ms: f64,
+    ) -> Result<Vec<Step>, ApiError> {
         let members = &self.confirmed()?.membership;
         if !members.voters_outgoing.is_empty() {
             return Ok(vec![Step::RetryProposal(changes)]);
@@ -237,7 +262,7 @@ impl Change {
         let propose = Output::Propose {
             leader: self.confirmed()?.id,
             changes: missing,
-            timeout_ms: left_ms.min(REQUEST_MS),
+            timeout_ms,
         };
         Ok(vec![Do(propose), Step::RetryProposal(changes)])
     }

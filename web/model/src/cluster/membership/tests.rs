@@ -241,3 +241,37 @@ fn a_transfer_is_not_repeated_while_its_node_stays_behind() {
     assert_eq!(tab.refusal(Goal::TransferLeader(2)), Code::TransferFailed);
     assert_eq!(tab.transfers, 1);
 }
+
+/// Elections need five seconds, and each message takes this long.
+fn with_slow_links(delay_ms: u64) -> Tab {
+    let mut tab = Tab::with_tick(1, 3, 500);
+    tab.world.network.weather.delay_ms = delay_ms..=delay_ms;
+    tab
+}
+
+#[test]
+fn members_change_over_slow_links() {
+    let mut tab = with_slow_links(800);
+    let timeout_ms = 300_000.0;
+    assert_eq!(tab.change(ADD, timeout_ms), Ok(4));
+    tab.change(Goal::TransferLeader(4), timeout_ms).unwrap();
+    assert_eq!((tab.cluster.leader(), tab.transfers), (Some(4), 1));
+    assert_eq!(tab.change(Goal::Remove(4), timeout_ms), Ok(4));
+    assert_eq!(tab.change(Goal::Replace(1), timeout_ms), Ok(5));
+}
+
+/// A leader keeps its followers as long as its heartbeats arrive regularly, however late.
+#[test]
+fn a_request_gets_more_time_if_the_election_timeout_understates_the_delay() {
+    let mut tab = with_slow_links(800);
+    tab.election_timeout_ms = 500;
+    assert_eq!(tab.change(ADD, 300_000.0), Ok(4));
+}
+
+#[test]
+fn the_callers_deadline_ends_a_change_over_slow_links() {
+    let mut tab = with_slow_links(800);
+    let began_ms = tab.world.agenda.now();
+    assert_eq!(tab.change(ADD, 1_000.0).unwrap_err().code, Code::Timeout);
+    assert!(tab.world.agenda.now() - began_ms <= 1_100);
+}

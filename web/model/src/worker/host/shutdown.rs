@@ -1,16 +1,18 @@
 //! Ends a node: by a shutdown, which finishes the current disk write first, or by a failure, which doesn't.
 
-use tabraft::node::Input;
+use tabraft::node::{ELECTION_TICKS, Input};
 
 use super::{Action, Host, Phase, Shutdown};
+use crate::cluster::time_limit::TimeLimit;
 use crate::protocol::messages::{CommandResult, FromWorker};
 use crate::worker::inside::RecordRow;
 use crate::{ApiError, Code};
 
-/// How long a leader tries to hand over leadership: in ticks, and at most in milliseconds, because another tab that asks
-/// for the shutdown waits only five seconds.
-const HANDOVER_TICKS: u32 = 40;
-const HANDOVER_MS_MAX: u32 = 3_000;
+/// How long a leader tries to hand over leadership. raft-rs waits for one election timeout, and the election may take another.
+pub const HANDOVER: TimeLimit = TimeLimit {
+    election_timeouts: 2,
+    least_ms: 2_000.0,
+};
 
 impl Host {
     /// The page asks for a shutdown. If it asks again, the later call gets the reply.
@@ -25,11 +27,13 @@ impl Host {
         match self.phase {
             Phase::Running if hands_over => {
                 self.phase = Phase::HandingOver { call };
-                let after_ms = (HANDOVER_TICKS * self.tick_ms).min(HANDOVER_MS_MAX);
+                let election_timeout_ms = ELECTION_TICKS as u64 * u64::from(self.tick_ms);
+                let after_ms = HANDOVER.ms(election_timeout_ms) as u32;
                 self.act(Action::SetHandoverTimer { after_ms });
                 self.submit(Input::TransferLeader(None));
             }
             Phase::HandingOver { .. } => self.phase = Phase::HandingOver { call },
+            Phase::FinishingWrite(Shutdown::Removed { .. }) => {}
             _ => self.phase = Phase::FinishingWrite(Shutdown::Requested { call }),
         }
     }
@@ -40,10 +44,9 @@ impl Host {
         }
     }
 
+    /// A removal outranks a request to shut down, whichever comes first: the page must learn that the node can't return.
     pub(super) fn on_removed(&mut self, index: u64) {
-        if matches!(self.phase, Phase::Running | Phase::HandingOver { .. }) {
-            self.phase = Phase::FinishingWrite(Shutdown::Removed { index });
-        }
+        self.phase = Phase::FinishingWrite(Shutdown::Removed { index });
     }
 
     /// Goes on to the next phase if the last event has brought what the shutdown waits for.

@@ -3,7 +3,9 @@
 use std::time::{Duration, Instant};
 
 use model::Code;
+use model::cluster::membership::TIME_LIMIT;
 use serde_json::{Value, json};
+use tabraft::node::ELECTION_TICKS;
 use tokio::sync::oneshot;
 
 use super::{Hub, require};
@@ -12,8 +14,6 @@ use crate::room::protocol::{Outcome, Refusal};
 
 /// The most simultaneous calls over HTTP or to other devices. Further calls fail with `BUSY`.
 const CALLS_MAX: usize = 256;
-/// Longer than the calls' own timeouts.
-const PATIENCE: Duration = Duration::from_secs(30);
 
 pub enum Caller {
     Device(Ticket),
@@ -109,8 +109,11 @@ impl Hub {
 
     /// Ends the calls whose page has left or takes too long.
     pub(super) fn give_up_calls(&mut self) {
+        // The page's own timeout of a call must expire first.
+        let timeout_ms = TIME_LIMIT.ms(self.tick_ms * ELECTION_TICKS as u64);
+        let patience = Duration::from_millis(2 * timeout_ms as u64);
         let is_lost = |it: &Pending| {
-            !self.connections.contains_key(&it.page) || it.since.elapsed() > PATIENCE
+            !self.connections.contains_key(&it.page) || it.since.elapsed() > patience
         };
         let lost = self.calls.iter().filter(|it| is_lost(it.1));
         let lost = lost.map(|(id, it)| (*id, it.page, it.device.clone()));
