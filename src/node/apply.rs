@@ -3,6 +3,7 @@
 use raft::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2, Entry, EntryType};
 
 use super::admit::decode_changes;
+use super::disk::SnapshotMetadata;
 use super::{Event, Node, invariants, log};
 use crate::kv::{Applied, Outcome, Refusal};
 use crate::planted::{self, Bug};
@@ -139,14 +140,23 @@ impl Node {
         }
         if let Some((at, membership, body)) = self.encode_snapshot() {
             self.bytes_since_snapshot = 0;
-            self.disk.add_snapshot(at, membership, body);
+            let keys = self.store.len() as u64;
+            self.disk.add_snapshot(
+                SnapshotMetadata {
+                    at,
+                    membership,
+                    keys,
+                },
+                body,
+            );
         }
     }
 
     /// Encodes a snapshot of everything applied so far. Returns its index and term, its membership
     /// and its bytes.
     pub(super) fn encode_snapshot(&self) -> Option<((u64, u64), Membership, Vec<u8>)> {
-        let term = self.raw.store().term_at(self.applied)?;
+        let term = self.raw.store().term_at(self.applied);
+        let term = term.filter(|_| self.fits_into_snapshot())?;
         let at = (self.applied, term);
         let membership = self.membership();
         let body = snapshot::encode(self.config.cluster, at, membership.clone(), &self.store);

@@ -6,6 +6,7 @@ use raft::eraftpb::Entry;
 
 use super::facts::DiskWrite;
 use super::fold::Run;
+use super::log;
 use super::slow_disk::Pace;
 use crate::wal::replay::Extent;
 use crate::wal::{Record, Recovered, Snapshot};
@@ -20,6 +21,7 @@ pub struct Disk {
     /// Index and term of the newest durable snapshot, and its membership.
     pub snapshot: (u64, u64),
     pub snapshot_membership: Membership,
+    pub snapshot_keys: u64,
     /// The newest membership change is at or before this index, so a snapshot from here on has the
     /// current members.
     pub membership_index: u64,
@@ -53,6 +55,8 @@ pub struct NextBatch {
     /// Whether there is anything to write. A new commit index alone can wait for the next tick.
     pub dirty: bool,
     pub entries: Vec<LogEntry>,
+    /// The size of all entries that were added, including those that others have replaced since.
+    pub entry_bytes: u64,
     pub membership: Option<(u64, Membership)>,
     /// A snapshot, and its encoded bytes.
     pub snapshot: Option<(SnapshotMetadata, Vec<u8>)>,
@@ -65,6 +69,7 @@ pub struct SnapshotMetadata {
     /// Index and term of the last entry it covers.
     pub at: (u64, u64),
     pub membership: Membership,
+    pub keys: u64,
 }
 
 impl Disk {
@@ -76,6 +81,7 @@ impl Disk {
             bytes: recovered.extents.iter().map(|extent| extent.bytes).sum(),
             snapshot: recovered.snapshot,
             snapshot_membership: recovered.membership.clone(),
+            snapshot_keys: recovered.snapshot_keys,
             membership_index: recovered.snapshot.0,
             led_term: recovered.led_term,
             term: recovered.hard_state.term,
@@ -131,6 +137,7 @@ impl Disk {
         };
         let keep = self.next.entries.partition_point(|e| e.index < first);
         self.next.entries.truncate(keep);
+        self.next.entry_bytes += entries.iter().map(log::cost).sum::<u64>();
         let entries = entries.iter().cloned().map(LogEntry::from);
         self.next.entries.extend(entries);
         self.next.is_due = true;
@@ -141,6 +148,7 @@ impl Disk {
         let metadata = SnapshotMetadata {
             at: (snapshot.index, snapshot.term),
             membership: snapshot.membership.clone(),
+            keys: snapshot.store.len() as u64,
         };
         self.next.snapshot = Some((metadata, body));
         self.next.installs = Some(snapshot);
@@ -153,8 +161,8 @@ impl Disk {
         self.next.snapshot.is_some() || self.in_flight.as_ref().is_some_and(under_way)
     }
 
-    pub fn add_snapshot(&mut self, at: (u64, u64), membership: Membership, body: Vec<u8>) {
-        self.next.snapshot = Some((SnapshotMetadata { at, membership }, body));
+    pub fn add_snapshot(&mut self, metadata: SnapshotMetadata, body: Vec<u8>) {
+        self.next.snapshot = Some((metadata, body));
         self.next.is_due = true;
     }
 }

@@ -89,9 +89,15 @@ impl Node {
             self.release(ready);
         }
         self.count_early_votes();
-        if let Some(SnapshotMetadata { at, membership }) = batch.snapshot {
+        if let Some(SnapshotMetadata {
+            at,
+            membership,
+            keys,
+        }) = batch.snapshot
+        {
             self.disk.snapshot = at;
             self.disk.snapshot_membership = membership;
+            self.disk.snapshot_keys = keys;
             match batch.installs {
                 Some(snapshot) => self.install(snapshot),
                 None => {

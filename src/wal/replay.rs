@@ -70,6 +70,8 @@ pub struct Recovered {
     /// Index and term of the newest intact snapshot, and its membership.
     pub snapshot: (u64, u64),
     pub membership: Membership,
+    /// How many keys that snapshot has.
+    pub snapshot_keys: u64,
     /// The state machine at index `applied`, which may be beyond the snapshot.
     pub store: Store,
     pub applied: u64,
@@ -212,6 +214,7 @@ pub struct Replay {
 struct State {
     snapshot: (u64, u64),
     membership: Membership,
+    snapshot_keys: u64,
     store: Store,
     applied: u64,
 }
@@ -315,6 +318,7 @@ impl Replay {
             cluster: self.cluster,
             snapshot: state.snapshot,
             membership: state.membership,
+            snapshot_keys: state.snapshot_keys,
             store: state.store,
             applied: state.applied,
             hard_state: HardState {
@@ -348,6 +352,7 @@ impl State {
         Self {
             snapshot: (snapshot.index, snapshot.term),
             membership: snapshot.membership,
+            snapshot_keys: snapshot.store.len() as u64,
             store: snapshot.store,
             applied: snapshot.index,
         }

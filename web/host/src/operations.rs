@@ -2,12 +2,11 @@
 
 use std::rc::Rc;
 
-use tabraft::wal::{Snapshot, WriteBatch};
+use tabraft::wal::WriteBatch;
 
+use model::ApiError;
 use model::archive::{Request, Storage};
-use model::protocol::messages::{CommandResult, Reply};
 use model::worker::host::Event;
-use model::{ApiError, Code};
 use storage::disk::archive::ArchiveDisk;
 use storage::disk::{self, Disk};
 use storage::quota;
@@ -33,13 +32,9 @@ pub async fn archive(disk: Rc<ArchiveDisk>, request: Request) -> Event {
     })
 }
 
-pub async fn verify_snapshot(cluster: Rc<str>, node: u64, index: u64) -> Reply {
-    let stored = disk::read_snapshot(&cluster, node, index).await?;
-    if stored.is_some_and(|bytes| Snapshot::decode(&bytes).is_err()) {
-        let sentence = format!(
-            "Node {node}'s snapshot at index {index} is damaged. Write a key, then take a new one."
-        );
-        return Err(ApiError::new(Code::Damaged, sentence));
-    }
-    Ok(CommandResult::Index(index))
+/// Reads a snapshot from the node's own database.
+pub async fn read_snapshot(cluster: Rc<str>, node: u64, call: u64, index: u64) -> Event {
+    let body = disk::read_snapshot(&cluster, node, index).await;
+    let body = body.map_err(ApiError::from);
+    Event::SnapshotRead { call, index, body }
 }

@@ -9,7 +9,6 @@ use std::rc::Rc;
 
 use futures_util::StreamExt;
 use gloo_timers::callback::Timeout;
-use wasm_bindgen_futures::spawn_local;
 
 use super::events::{Events, Queue};
 use super::failure::no_channel;
@@ -105,9 +104,8 @@ impl Replica {
                 }
                 Action::Publish(audience, message) => self.tabs.send(audience, message),
                 Action::Reply(call, reply) => to_page::reply(call, reply),
-                Action::VerifySnapshot { call, index } => {
-                    let verified = operations::verify_snapshot(cluster, self.node, index);
-                    spawn_local(async move { to_page::reply(call, verified.await) });
+                Action::ReadSnapshot { call, index } => {
+                    events.spawn(operations::read_snapshot(cluster, self.node, call, index));
                 }
                 Action::SetDiskFault(fault) => self.disk.set_fault(fault),
                 Action::End(last_message) => return Some(last_message),

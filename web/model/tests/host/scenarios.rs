@@ -35,6 +35,11 @@ impl World {
         key
     }
 
+    fn update(&mut self, node: u64, links: Vec<FaultyLink>) {
+        let (live, conditions) = (self.setup.live, self.setup.conditions);
+        self.call(node, WorkerCall::Update(links, live, conditions));
+    }
+
     fn phase(&self, node: u64) -> Phase {
         self.workers[&node].host.phase()
     }
@@ -156,6 +161,24 @@ fn a_handover_without_a_successor_times_out_and_answers_the_last_call() {
 }
 
 #[test]
+fn a_leader_hands_over_across_slow_links() {
+    let mut setup = Setup::new(3);
+    setup.conditions.tick_ms = 500;
+    let (mut world, leader) = cluster_with(setup);
+    let fault = LinkFault {
+        delay_ms: 1_200.0,
+        ..LinkFault::default()
+    };
+    for from in 1..=3 {
+        let links = Vec::from_iter((1..=3).map(|to| FaultyLink { from, to, fault }));
+        world.update(from, links);
+    }
+    let call = world.call(leader, WorkerCall::Stop);
+    world.run_until(|world| world.is_stopped_by(leader, call));
+    assert!(world.leader().is_some());
+}
+
+#[test]
 fn a_shutdown_waits_for_its_write_and_reports_a_disk_that_hangs() {
     let (mut world, node) = cluster(1);
     let key = world.begin_slow_write(node, 5_000.0);
@@ -197,6 +220,23 @@ fn a_removed_node_shuts_down() {
     let follower = leader % 3 + 1;
     let removal = Ask::ChangeMembership(vec![MemberChange::Remove(follower)]);
     world.ask(Operation::Other(removal));
+    world.run_until(|world| world.has_ended(follower));
+    assert_eq!(world.failure(follower).code, Code::Removed);
+}
+
+#[test]
+fn a_removed_node_reports_its_removal_even_if_it_is_told_to_stop() {
+    let (mut world, leader) = cluster(3);
+    let follower = leader % 3 + 1;
+    let slow = NodeCommand::Disk(DiskFault::delay(300.0));
+    world.call(follower, WorkerCall::Command(slow));
+    let removal = Ask::ChangeMembership(vec![MemberChange::Remove(follower)]);
+    world.ask(Operation::Other(removal));
+    world.run_until(|world| !world.node(follower).membership().has(follower));
+    // The node is writing a snapshot when it learns that it may go.
+    world.call(follower, WorkerCall::Command(NodeCommand::Snapshot));
+    world.run_until(|world| world.phase(follower) != Phase::Running);
+    world.call(follower, WorkerCall::Stop);
     world.run_until(|world| world.has_ended(follower));
     assert_eq!(world.failure(follower).code, Code::Removed);
 }
@@ -328,6 +368,35 @@ fn a_paused_follower_leaves_the_succession_to_the_next() {
 }
 
 #[test]
+fn a_follower_that_was_away_during_a_failover_starts_no_election_when_it_returns() {
+    for is_frozen in [false, true] {
+        for away in 1..=4 {
+            let (mut world, leader) = cluster(5);
+            let (away, term) = ((leader + away - 1) % 5 + 1, world.node(leader).term());
+            if is_frozen {
+                world.freeze(away, 2_000);
+            } else {
+                world.call(away, WorkerCall::Pause);
+            }
+            world.crash(leader);
+            world.run_for(1_900);
+            assert!(world.leader().is_some());
+            // Nothing tells it of the new leader, apart from what is in its backlog.
+            world.is_partitioned = true;
+            if !is_frozen {
+                world.call(away, WorkerCall::Resume);
+            }
+            world.run_for(200);
+            assert_ne!(
+                world.node(away).stored_vote(),
+                (term + 1, away),
+                "{is_frozen}"
+            );
+        }
+    }
+}
+
+#[test]
 fn a_restarted_leader_is_watched_again_in_the_term_in_which_a_follower_noticed_its_crash() {
     let mut setup = Setup::new(3);
     setup.live.succession = false;
@@ -400,6 +469,42 @@ fn a_snapshot_call_is_answered_when_the_snapshot_is_durable() {
     world.run_until(|world| world.replies.contains_key(&call));
     assert_eq!(world.replies[&call], Ok(CommandResult::Index(index)));
     assert_eq!(world.disks[&node].tables.snapshots.last().unwrap().0, index);
+}
+
+#[test]
+fn a_snapshot_call_fails_if_the_newest_snapshot_is_missing() {
+    let (mut world, node) = cluster(1);
+    let take = |world: &mut World| {
+        let call = world.call(node, WorkerCall::Command(NodeCommand::Snapshot));
+        world.run_until(|world| world.replies.contains_key(&call));
+        world.replies[&call].clone().map_err(|error| error.code)
+    };
+    let taken = take(&mut world);
+    assert!(taken.is_ok());
+    assert_eq!(take(&mut world), taken);
+    world.disks.get_mut(&node).unwrap().tables.snapshots.pop();
+    assert_eq!(take(&mut world), Err(Code::Damaged));
+}
+
+#[test]
+fn the_snapshot_interval_depends_only_on_the_settings_and_the_last_snapshot() {
+    let (mut world, node) = cluster(1);
+    let interval = |world: &World| world.node(node).snapshot_progress()[0].1;
+    while world.node(node).store().len() < 3_000 {
+        (0..499).for_each(|_| _ = world.put());
+        world.put_and_wait();
+    }
+    let keys = world.node(node).store().len() as u64;
+    let call = world.call(node, WorkerCall::Command(NodeCommand::Snapshot));
+    world.put_and_wait();
+    assert!(world.replies.contains_key(&call));
+    assert_eq!(interval(&world), 4 * keys);
+
+    world.update(node, Vec::new());
+    assert_eq!(interval(&world), 4 * keys, "after a change of the links");
+    world.crash(node);
+    world.start(node);
+    assert_eq!(interval(&world), 4 * keys, "after a restart");
 }
 
 #[test]

@@ -4,9 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use model::archive::{Owner, Request};
-use model::protocol::messages::{
-    Assignment, CommandResult, FromWorker, Reply, TabMessage, WorkerCall,
-};
+use model::protocol::messages::{Assignment, FromWorker, Reply, TabMessage, WorkerCall};
 use model::recording::event::Occurrence;
 use model::settings::Settings;
 use model::settings::change::{Conditions, Live};
@@ -438,11 +436,15 @@ impl World {
         let event = |event| Task::Event(node, epoch, event);
         match action {
             Action::Send {
-                to, envelope, turn, ..
+                to,
+                envelope,
+                turn,
+                delay_ms,
             } => match (to, &envelope.body) {
                 (Address::Node(_), _) if self.is_partitioned => {}
                 (Address::Node(to), _) => {
-                    self.schedule_soon(Task::Message(to, turn.encode_with(&envelope)))
+                    let after_ms = delay_ms.unwrap_or(0.0) as u64 + self.random.u64(1..4);
+                    self.schedule(after_ms, Task::Message(to, turn.encode_with(&envelope)))
                 }
                 (Address::Client(PROBER), Body::Replies { replies, .. }) => {
                     self.probed
@@ -469,9 +471,7 @@ impl World {
                 self.schedule(after_ms.into(), event(Event::HandoverTimeout))
             }
             Action::Fetch { from, index } => {
-                let snapshots = &self.disks[&from].tables.snapshots;
-                let found = snapshots.iter().find(|(at, _)| *at == index);
-                let body = Ok(found.map(|(_, bytes)| bytes.clone()));
+                let body = Ok(self.stored_snapshot(from, index));
                 self.schedule_soon(event(Event::Fetched { from, index, body }));
             }
             Action::Archive(request) => {
@@ -519,8 +519,9 @@ impl World {
             }
             Action::Publish(audience, message) => self.published.push((node, audience, message)),
             Action::Reply(call, reply) => _ = self.replies.insert(call, reply),
-            Action::VerifySnapshot { call, index } => {
-                _ = self.replies.insert(call, Ok(CommandResult::Index(index)))
+            Action::ReadSnapshot { call, index } => {
+                let body = Ok(self.stored_snapshot(node, index));
+                self.schedule_soon(event(Event::SnapshotRead { call, index, body }));
             }
             Action::SetDiskFault(fault) => worker.disk_fault = fault,
             Action::End(message) => {
@@ -528,6 +529,12 @@ impl World {
                 self.ends.insert(node, message);
             }
         }
+    }
+
+    fn stored_snapshot(&self, node: u64, index: u64) -> Option<Vec<u8>> {
+        let snapshots = &self.disks[&node].tables.snapshots;
+        let found = snapshots.iter().find(|(at, _)| *at == index);
+        found.map(|(_, bytes)| bytes.clone())
     }
 
     fn step_writer(&mut self, input: client::Input) {

@@ -1,6 +1,7 @@
 //! Carries out the page's calls. They act at once, also on a paused node. Only an input that they give the node waits.
 
 use tabraft::node::Input;
+use tabraft::wal::Snapshot;
 
 use super::{Action, Host};
 use crate::experiments::load::test_keys;
@@ -56,7 +57,7 @@ impl Host {
         let result = match command {
             NodeCommand::Configure(live) => {
                 self.settings = live;
-                self.submit(Input::Configure(live.limits));
+                self.submit(Input::Configure(self.limits()));
                 self.watch_leader();
                 CommandResult::Nothing
             }
@@ -94,7 +95,7 @@ impl Host {
     fn take_snapshot(&mut self, call: u64) {
         let index = self.node.applied();
         if self.node.snapshot().0 == index {
-            self.act(Action::VerifySnapshot { call, index });
+            self.act(Action::ReadSnapshot { call, index });
         } else if self.snapshot_calls.len() >= SNAPSHOT_CALLS_MAX {
             let sentence = "Too many requests are already waiting for a snapshot.";
             self.act(Action::Reply(
@@ -105,6 +106,36 @@ impl Host {
             self.snapshot_calls.push((call, index));
             self.submit(Input::Snapshot);
         }
+    }
+
+    pub(super) fn on_snapshot_read(
+        &mut self,
+        call: u64,
+        index: u64,
+        body: Result<Option<Vec<u8>>, ApiError>,
+    ) {
+        // A newer snapshot may have replaced this one during the read.
+        let writing = self.writing.as_ref();
+        let writes_snapshot = writing.is_some_and(|(batch, _)| batch.snapshot.is_some());
+        if body == Ok(None) && (writes_snapshot || self.node.snapshot().0 > index) {
+            self.snapshot_calls.push((call, index + 1));
+            return self.answer_snapshot_calls();
+        }
+        let id = self.node.id();
+        let reply = body.and_then(|body| {
+            let problem = match body {
+                Some(bytes) if Snapshot::decode(&bytes).is_ok() => {
+                    return Ok(CommandResult::Index(index));
+                }
+                Some(_) => "damaged",
+                None => "missing",
+            };
+            let sentence = format!(
+                "Node {id}'s snapshot at index {index} is {problem}. Write a key, then take a new one."
+            );
+            Err(ApiError::new(Code::Damaged, sentence))
+        });
+        self.act(Action::Reply(call, reply));
     }
 
     /// Answers the calls whose snapshot is durable.

@@ -38,6 +38,12 @@ pub enum Event {
         index: u64,
         body: Result<Option<Vec<u8>>, ApiError>,
     },
+    /// The answer to [`Action::ReadSnapshot`]. The body is `None` if there is no such snapshot.
+    SnapshotRead {
+        call: u64,
+        index: u64,
+        body: Result<Option<Vec<u8>>, ApiError>,
+    },
     /// The answer to [`Action::Archive`].
     Archived(Result<Response, ApiError>),
     /// This worker has got the lock that [`Action::WatchLeader`] waits for, so that leader's worker has ended.
@@ -99,8 +105,8 @@ pub enum Action {
     Publish(Audience, TabMessage),
     /// Answer a call of the page.
     Reply(u64, Reply),
-    /// Read this node's snapshot at an index, and answer the call with whether it is intact.
-    VerifySnapshot {
+    /// Read this node's snapshot at an index, for the call with this number.
+    ReadSnapshot {
         call: u64,
         index: u64,
     },

@@ -45,7 +45,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use tabraft::node::ticker::Ticker;
-use tabraft::node::{self, Input, Node, Output};
+use tabraft::node::{self, Input, Limits, Node, Output};
 use tabraft::wal::WriteBatch;
 use tabraft::wire::{Address, Body};
 
@@ -53,6 +53,7 @@ use self::backlog::{Backlog, Pending};
 pub use self::event::{Action, Event};
 use self::link_faults::LinkFaults;
 use self::observe::Observer;
+pub use self::shutdown::HANDOVER;
 pub use self::start::OpenedDisk;
 pub use self::succession::QUIET_MS;
 use self::succession::Succession;
@@ -150,6 +151,7 @@ impl Host {
                 });
                 self.submit(Input::Fetched { from, index, body });
             }
+            Event::SnapshotRead { call, index, body } => self.on_snapshot_read(call, index, body),
             Event::Archived(result) => self.on_archived(result),
             Event::LeaderCrashed(leader) => self.on_leader_crashed(leader),
             Event::LogRead {
@@ -188,7 +190,11 @@ impl Host {
         if self.is_paused {
             return self.backlog.push(pending.into());
         }
-        let (input, cause) = pending.into().decode(self.node.id());
+        let (mut input, cause) = pending.into().decode(self.node.id());
+        // The node's snapshot may have changed while this input waited.
+        if let Input::Configure(limits) = &mut input {
+            *limits = self.limits();
+        }
         self.run_turn_after_owed_ticks(input, cause);
     }
 
@@ -270,14 +276,17 @@ impl Host {
     fn on_node_event(&mut self, event: &node::Event) {
         match *event {
             node::Event::Removed { index } => self.on_removed(index),
-            node::Event::SnapshotTaken { .. } => {
-                let keys = self.node.report().keys;
-                let limits = snapshot_interval::stretched(self.settings.limits, keys);
-                self.node.handle(Input::Configure(limits));
+            node::Event::SnapshotTaken { .. } | node::Event::SnapshotInstalled { .. } => {
+                self.node.handle(Input::Configure(self.limits()));
             }
             _ => {}
         }
         self.observe_event(event);
+    }
+
+    /// The limits that follow from the settings and the node's newest snapshot.
+    fn limits(&self) -> Limits {
+        snapshot_interval::stretched(self.settings.limits, self.node.snapshot_keys())
     }
 
     fn act(&mut self, action: Action) {

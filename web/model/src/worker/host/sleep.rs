@@ -33,6 +33,7 @@ impl Host {
     pub(super) fn wake(&mut self) {
         let ticks = self.missed_ticks();
         self.ticked_ms = self.now.ticking_ms;
+        self.note_missed_ticks(ticks);
         self.run_turn(Input::Woke { ticks }, None);
     }
 

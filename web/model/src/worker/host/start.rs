@@ -9,6 +9,7 @@ use tabraft::wire::ClusterId;
 use super::backlog::{Backlog, PAUSED_MAX};
 use super::link_faults::LinkFaults;
 use super::observe::Observer;
+use super::snapshot_interval::stretched;
 use super::succession::Succession;
 use super::{Action, Host, Now, Phase, ticks};
 use crate::archive::Archiver;
@@ -47,7 +48,7 @@ impl Host {
             epoch,
             seed: cluster.rotate_left(17) ^ epoch,
             shared_store: assignment.shared_store,
-            limits: assignment.live.limits,
+            limits: stretched(assignment.live.limits, disk.recovered.snapshot_keys),
         };
         let damaged_snapshot = disk.recovered.fell_back_from;
         let node = Node::with_rules(config, assignment.conditions.rules, disk.recovered)

@@ -6,7 +6,7 @@
 //! lock until there is a leader or it has tried for long enough. Then the next follower in the queue checks whether there is
 //! anything left to do.
 
-use tabraft::node::{Input, Role};
+use tabraft::node::{ELECTION_TICKS, Input, Role};
 use tabraft::wire::NodeId;
 
 use super::{Action, Host};
@@ -31,6 +31,8 @@ pub(super) struct Succession {
     crashed: Option<(NodeId, u64)>,
     /// The last message from the leader that the node follows. It names the leader's epoch.
     heard: Option<Cause>,
+    /// Until then, news of a crash may be so old that another node has taken over.
+    out_of_date_until_ms: f64,
 }
 
 #[derive(Clone, Copy, Default, PartialEq)]
@@ -121,12 +123,23 @@ impl Host {
             self.observe_crash(leader, epoch);
         }
         self.succession.crashed = Some((leader, term));
-        // A paused node starts no election now, and may have missed a later leader.
-        if !self.is_paused {
+        if !self.is_out_of_date() {
             let succeeds = self.settings.succession;
             self.announce(Occurrence::LeaderEnded { leader, succeeds });
         }
         self.prepare(leader, TAIL_RECORDS);
+    }
+
+    /// Whether the node may have missed a later leader. It then leaves the campaign to the next follower, or to its timer.
+    fn is_out_of_date(&self) -> bool {
+        self.is_paused || self.now.ticking_ms < self.succession.out_of_date_until_ms
+    }
+
+    /// After a sleep or a pause, the lock's grant and the messages of a later leader arrive in any order.
+    pub(super) fn note_missed_ticks(&mut self, ticks: u64) {
+        if ticks >= ELECTION_TICKS as u64 {
+            self.succession.out_of_date_until_ms = self.now.ticking_ms + f64::from(QUIET_MS);
+        }
     }
 
     fn prepare(&mut self, leader: NodeId, count: u32) {
@@ -171,9 +184,10 @@ impl Host {
             self.unwatch_leader(0);
             return self.watch_leader();
         }
-        self.submit(Input::Succeed(leader));
+        if !self.is_out_of_date() {
+            self.submit(Input::Succeed(leader));
+        }
         self.succession.stage = Stage::Campaigning { leader };
-        // A paused node leaves the campaign to the next follower.
         self.end_succession_if_decided();
     }
 
