@@ -65,11 +65,8 @@ impl Kind {
     /// Maximum payload size in bytes. A larger length is refused before any memory is allocated.
     pub const fn payload_max(self) -> usize {
         match self {
-            // Everything that a leader sends without an acknowledgement may end up in one disk
-            // write. That is INFLIGHT_MAX messages of up to MESSAGE_BYTES_MAX, or with one larger
-            // entry each.
-            Kind::Record => 1 << 30,
-            Kind::Snapshot | Kind::Backup => 1 << 30,
+            // `node::capacity` keeps a node's data below this.
+            Kind::Record | Kind::Snapshot | Kind::Backup => 1 << 30,
             // Many times what a page keeps.
             Kind::Run | Kind::Simulation => 64 << 20,
             // A full window of appends in one envelope. Snapshots are sent in chunks.

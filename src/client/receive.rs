@@ -45,6 +45,7 @@ impl Client {
                 }
                 self.finish_request(id, Err(Error::SessionExpired));
             }
+            Answer::Refused(Refusal::Full) => self.finish_request(id, Err(Error::ClusterFull)),
             Answer::Refused(refusal) => self.finish_request(id, Err(Error::Refused(refusal))),
             answer => {
                 // The answer to a retry could belong to any attempt (Karn's algorithm).

@@ -1,11 +1,8 @@
 //! Sends queued calls, and retries requests.
 
 use super::window::request_bytes;
-use super::{
-    Call, Client, DATA_BYTES_MAX, Error, InFlight, Operation, Output, Purpose, RequestKind, Target,
-    Writes,
-};
-use crate::kv::{NO_SESSION, Op};
+use super::{Call, Client, InFlight, Operation, Output, Purpose, RequestKind, Target, Writes};
+use crate::kv::NO_SESSION;
 use crate::planted::{self, ClientBug};
 use crate::wire::{Address, Ask, Body, Envelope, NodeId, Request};
 
@@ -32,10 +29,6 @@ impl Client {
     /// Makes the first attempt of a call. Returns it if it must wait for a node to ask, for room in
     /// the window or for a session.
     fn begin(&mut self, now_ms: f64, call: Call, batch: &mut Batch) -> Option<Call> {
-        if matches!(&call.operation, Operation::Write(op) if self.exceeds_data_limit(op)) {
-            self.finish_call(call.id, Err(Error::ClusterFull));
-            return None;
-        }
         let kind = call.operation.kind();
         let bytes = self.window.cost(&call.operation);
         let is_sent_once = kind == RequestKind::Write && self.writes != Writes::Retried;
@@ -95,18 +88,6 @@ impl Client {
             let mut batch = Batch::new();
             self.open_session(now_ms, &mut batch);
             self.send(batch);
-        }
-    }
-
-    /// The size is the leader's last report, so about a second of writes may exceed the limit.
-    fn exceeds_data_limit(&self, op: &Op) -> bool {
-        match op {
-            Op::Put { key, value } | Op::Cas { key, value, .. } => {
-                self.data_bytes
-                    .saturating_add((key.len() + value.len()) as u64)
-                    > DATA_BYTES_MAX
-            }
-            Op::Delete { .. } => false,
         }
     }
 

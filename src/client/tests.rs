@@ -232,17 +232,11 @@ fn reads_count_as_much_as_those_before_them() {
 }
 
 #[test]
-fn a_full_cluster_only_accepts_deletes() {
+fn a_write_is_not_repeated_if_the_cluster_is_full() {
     let mut host = Host::with_session();
-    host.input(Input::DataBytes(DATA_BYTES_MAX - 8));
-    assert_eq!((host.call(put(7)).len(), host.call(put(8)).len()), (1, 0));
-    host.input(Input::DataBytes(u64::MAX));
-    assert_eq!(
-        host.call(Operation::Write(Op::Delete { key: "k".into() }))
-            .len(),
-        1
-    );
-    assert_eq!(host.errors, [(3, Error::ClusterFull)]);
+    let write = host.call(put(1));
+    host.reply(&write[0], Answer::Refused(Refusal::Full));
+    assert_eq!(host.errors, [(2, Error::ClusterFull)]);
 }
 
 #[test]

@@ -153,4 +153,6 @@ pub enum Refusal {
     AlreadyMember(u64),
     #[error("the learner has not caught up yet")]
     LearnerBehind,
+    #[error("the cluster is full; delete some keys to make room")]
+    Full,
 }

@@ -10,7 +10,7 @@ use raft::{GetEntriesContext, RaftState, Result, Storage, StorageError};
 use crate::wire::{Membership, NodeId};
 
 /// Approximate memory used by an entry in addition to its data, in bytes.
-const ENTRY_OVERHEAD_BYTES: u64 = 64;
+pub(super) const ENTRY_OVERHEAD_BYTES: u64 = 64;
 
 /// The log of one node.
 #[derive(Default)]

@@ -36,6 +36,7 @@
 //!
 //! - [`reads`]: linearizable reads
 //! - [`admit`]: checks on messages before raft-rs sees them
+//! - [`capacity`]: how much a node may store
 //! - [`log`]: the log in memory
 //! - [`transfer`]: snapshots for followers that are far behind
 //! - [`succession`]: faster failover when a leader is known to be dead
@@ -48,6 +49,7 @@
 
 pub mod admit;
 pub mod apply;
+pub mod capacity;
 mod config;
 mod departure;
 mod disk;
@@ -172,6 +174,7 @@ pub struct Node {
     applied: u64,
     /// Bytes of the entries applied since the last snapshot.
     bytes_since_snapshot: u64,
+    data_bytes_max: u64,
     /// Committed entries that are not applied yet.
     committed: VecDeque<Entry>,
     disk: Disk,
@@ -301,6 +304,7 @@ impl Node {
             store,
             applied,
             bytes_since_snapshot,
+            data_bytes_max: capacity::DATA_BYTES_MAX,
             committed: VecDeque::new(),
             disk,
             held: VecDeque::new(),
@@ -415,6 +419,11 @@ impl Node {
     /// Index and term of the newest durable snapshot.
     pub fn snapshot(&self) -> (u64, u64) {
         self.disk.snapshot
+    }
+
+    /// How many keys that snapshot has.
+    pub fn snapshot_keys(&self) -> u64 {
+        self.disk.snapshot_keys
     }
 
     pub fn term(&self) -> u64 {

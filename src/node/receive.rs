@@ -51,6 +51,9 @@ impl Node {
             return self.reject(rejection);
         }
         self.note_heard(from);
+        if !self.fits_into_record(&message) {
+            return;
+        }
         if self.keeps_vote(&message) || self.keeps_refused_vote(&message) {
             return;
         }

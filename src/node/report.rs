@@ -115,11 +115,6 @@ impl Node {
         }
     }
 
-    /// Total length of all keys and values, in bytes.
-    pub fn data_bytes(&self) -> u64 {
-        self.store.bytes()
-    }
-
     pub fn election(&self) -> Election {
         let raft = &self.raw.raft;
         let (granted, rejected) = match raft.state {

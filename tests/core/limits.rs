@@ -2,7 +2,7 @@
 //! limit is lifted.
 
 use bytes::Bytes;
-use tabraft::kv::{NO_SESSION, Op, Refusal};
+use tabraft::kv::{NO_SESSION, Op, Outcome, Refusal};
 use tabraft::node::{Config, Input, Limits, Node, Output};
 use tabraft::wal::{Tables, bootstrap, replay};
 use tabraft::wire::{
@@ -13,6 +13,7 @@ use tabraft::wire::{
 use crate::steer::CLUSTER;
 
 const MIB: usize = 1 << 20;
+const FULL: Outcome = Outcome::Refused(Refusal::Full);
 const BUSY: Answer = Answer::Refused(Refusal::Busy);
 
 /// Node 1 of three, with a disk that takes no time. The test speaks for node 2.
@@ -24,6 +25,7 @@ struct Host {
     /// The answers of each turn.
     answers: Vec<Vec<Answer>>,
     most_applied_per_turn: u64,
+    is_disk_hung: bool,
 }
 
 impl Host {
@@ -45,6 +47,7 @@ impl Host {
             sent: vec![],
             answers: vec![],
             most_applied_per_turn: 0,
+            is_disk_hung: false,
         }
     }
 
@@ -70,7 +73,7 @@ impl Host {
             let mut answers = vec![];
             while let Some(output) = self.node.poll() {
                 match output {
-                    Output::Persist(batch) => {
+                    Output::Persist(batch) if !self.is_disk_hung => {
                         self.disk.write(&batch);
                         inputs.push(Input::Persisted(batch.seq));
                     }
@@ -119,6 +122,13 @@ impl Host {
         self.answers.concat()
     }
 
+    /// Sends requests, lets node 2 store them, and returns all answers.
+    fn commit(&mut self, asks: Vec<Ask>) -> Vec<Answer> {
+        self.request(asks);
+        self.acknowledge();
+        self.answers.concat()
+    }
+
     /// The number of entries in each message that has some.
     fn appends(&self) -> Vec<usize> {
         self.sent
@@ -152,6 +162,23 @@ fn put(key: &str, bytes: usize) -> Ask {
     }
 }
 
+fn delete(key: &str) -> Ask {
+    Ask::Write {
+        session: NO_SESSION,
+        seq: 0,
+        answered_below: 0,
+        op: Op::Delete { key: key.into() },
+    }
+}
+
+fn outcomes(answers: Vec<Answer>) -> Vec<Outcome> {
+    Vec::from_iter(answers.into_iter().map(|answer| match answer {
+        Answer::Applied(applied) => applied.outcome,
+        Answer::Refused(refusal) => Outcome::Refused(refusal),
+        other => panic!("a write got {other:?}"),
+    }))
+}
+
 fn get() -> Ask {
     Ask::Get {
         key: "k".into(),
@@ -179,6 +206,104 @@ fn keys_and_values() {
         Refusal::ValueTooLarge { bytes: MIB + 1 },
     ];
     assert_eq!(Host::leader().request(asks), refusals.map(Answer::Refused));
+}
+
+#[test]
+fn a_full_cluster_accepts_only_deletes() {
+    let mut host = Host::leader();
+    host.node.limit_data(2_500);
+    // Writes count as soon as they are proposed, whether they share an envelope or not.
+    host.request(vec![put("a", 1_000)]);
+    let answers = host.commit(vec![put("b", 1_000), put("c", 1_000)]);
+    assert_eq!(outcomes(answers), [Outcome::Put, Outcome::Put, FULL]);
+    assert_eq!(outcomes(host.commit(vec![put("c", 1_000)])), [FULL]);
+
+    host.node.limit_data(0);
+    let deleted = Outcome::Deleted { existed: true };
+    assert_eq!(outcomes(host.commit(vec![delete("a")])), [deleted]);
+    host.node.limit_data(2_500);
+    assert_eq!(outcomes(host.commit(vec![put("c", 1_000)])), [Outcome::Put]);
+}
+
+#[test]
+fn tiny_keys_count_with_all_that_they_need_in_a_snapshot() {
+    let mut host = Host::leader();
+    host.node.limit_data(3_000);
+    for key in 0..2_000 {
+        host.commit(vec![put(&key.to_string(), 0)]);
+    }
+    host.handle(Input::Snapshot);
+    let (_, snapshot) = host.disk.snapshots.last().unwrap();
+    assert!(
+        (1_500..3_000).contains(&snapshot.len()),
+        "{}",
+        snapshot.len()
+    );
+}
+
+#[test]
+fn all_attempts_of_a_write_get_the_same_answer_from_a_full_cluster() {
+    let mut host = Host::leader();
+    host.node.limit_data(1_500);
+    host.commit(vec![Ask::OpenSession]);
+    let session = host.node.applied();
+    let write = |seq, key: &str| Ask::Write {
+        session,
+        seq,
+        answered_below: 1,
+        op: Op::Put {
+            key: key.into(),
+            value: vec![0; 1_000].into(),
+        },
+    };
+    // The first attempt has filled the cluster. It is not committed yet at the second one.
+    host.request(vec![write(1, "a")]);
+    let answers = host.commit(vec![write(1, "a"), write(2, "b")]);
+    assert_eq!(outcomes(answers), [Outcome::Put, Outcome::Put, FULL]);
+    assert_eq!(outcomes(host.commit(vec![write(1, "a")])), [Outcome::Put]);
+    // A copy of the refused write arrives when there is room again.
+    host.commit(vec![delete("a")]);
+    assert_eq!(outcomes(host.commit(vec![write(2, "b")])), [FULL]);
+    assert!(host.node.store().is_empty());
+}
+
+#[test]
+fn a_node_with_far_too_much_data_keeps_its_log_until_keys_are_deleted() {
+    let mut host = Host::leader();
+    host.commit(vec![put("a", 1_000), put("b", 1_000)]);
+    host.node.limit_data(1_000);
+    host.handle(Input::Snapshot);
+    assert_eq!(host.node.snapshot().0, 1);
+    host.commit(vec![delete("a")]);
+    host.handle(Input::Snapshot);
+    assert_eq!(host.node.snapshot().0, host.node.applied());
+}
+
+#[test]
+fn entries_that_wait_for_a_hanging_disk_fit_into_one_record() {
+    let mut host = Host::follower();
+    host.receive(message(RaftKind::Heartbeat));
+    host.is_disk_hung = true;
+    // All entries share their memory.
+    let data = Bytes::from(vec![0; MIB]);
+    for _ in 0..1_100 {
+        let index = host.node.log().last();
+        let entry = LogEntry {
+            index: index + 1,
+            term: 2,
+            kind: EntryKind::Normal,
+            data: data.clone(),
+            context: Bytes::new(),
+        };
+        host.receive(RaftMessage {
+            index,
+            log_term: index.min(2),
+            entries: vec![entry].into(),
+            ..message(RaftKind::Append)
+        });
+    }
+    // The first entry is being written.
+    assert_eq!(host.node.log().bytes() as usize / MIB, 1 + 511);
 }
 
 #[test]

@@ -11,7 +11,6 @@ use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry};
 
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, overload::many_at_once),
-    entry!(CHROMIUM, overload::full_cluster),
     entry!(CHROMIUM, idle::idle_heartbeats),
     entry!(CHROMIUM of ALL, speed::bench),
     entry!(CHROMIUM of BOTH, generator::load_of_a_mix),

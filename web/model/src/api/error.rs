@@ -206,6 +206,7 @@ impl From<Refusal> for ApiError {
             Refusal::NotMember(_) => Code::NotMember,
             Refusal::AlreadyMember(_) => Code::AlreadyMember,
             Refusal::LearnerBehind => Code::LearnerBehind,
+            Refusal::Full => Code::ClusterFull,
         };
         let mut message = refusal.to_string();
         if let Some(first) = message.get_mut(..1) {

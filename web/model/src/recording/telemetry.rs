@@ -1,5 +1,5 @@
-//! What a node reports beside its status, because scripts don't get it: its election timer, its disk's faults, and the size
-//! and a preview of its data. On request, it also reports a heartbeat.
+//! What a node reports beside its status, because scripts don't get it: its election timer, its disk's faults, and a preview
+//! of its data. On request, it also reports a heartbeat.
 
 use serde::{Deserialize, Serialize};
 use tabraft::node::{Election, Node};
@@ -15,8 +15,6 @@ const HEARD_TICKS: u32 = 5;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Telemetry {
     pub election: Election,
-    /// The total length of its keys and values.
-    pub data_bytes: u64,
     pub preview: Preview,
     #[serde(default)]
     pub disk_fault: DiskFault,
@@ -40,7 +38,6 @@ impl Telemetry {
         }
         Self {
             election,
-            data_bytes: node.data_bytes(),
             preview: Preview::new(node.store()),
             disk_fault,
         }

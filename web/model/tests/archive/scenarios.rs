@@ -103,3 +103,28 @@ fn nodes_that_have_lost_their_last_records_answer_nothing() {
         });
     }
 }
+
+#[test]
+fn an_archive_that_is_too_long_to_restore_is_replaced_by_a_snapshot() {
+    let (_, mut world) = worlds().next().unwrap();
+    let bytes = |world: &World| {
+        Some(
+            world
+                .databases()
+                .owner
+                .head
+                .as_ref()?
+                .content
+                .as_ref()?
+                .bytes,
+        )
+    };
+    {
+        let mut databases = world.databases();
+        let head = databases.owner.head.as_mut().unwrap();
+        head.content.as_mut().unwrap().bytes = 1 << 30;
+    }
+    world.answer(10);
+    assert!(bytes(&world).unwrap() < 1 << 20);
+    world.clients.check().unwrap();
+}

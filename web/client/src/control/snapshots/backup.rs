@@ -1,5 +1,6 @@
 //! Reads a node's state for a backup, from its newest snapshot or its whole disk.
 
+use tabraft::frame::Kind;
 use tabraft::wal::{self, Snapshot};
 
 use super::Snapshots;
@@ -109,6 +110,16 @@ impl Snapshots {
         }
         Ok(state)
     }
+}
+
+/// Fails with `TOO_LARGE` if the file could not be read back. Only a cluster that is far beyond its limit has that much data.
+pub(super) fn encode(state: &Snapshot) -> Result<Vec<u8>, ApiError> {
+    let bytes = state.encode_backup();
+    if bytes.len() > Kind::Backup.payload_max() {
+        let sentence = "A backup of more than 1 GiB could not be restored. Delete some keys first.";
+        return Err(ApiError::new(Code::TooLarge, sentence));
+    }
+    Ok(bytes)
 }
 
 fn nothing(id: u64) -> ApiError {

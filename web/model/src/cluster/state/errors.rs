@@ -1,6 +1,7 @@
 //! Says why a call can't succeed, or why it hasn't.
 
-use tabraft::client::{DATA_BYTES_MAX, Error, RequestKind};
+use tabraft::client::{Error, RequestKind};
+use tabraft::node::capacity::DATA_BYTES_MAX;
 
 use super::ClusterState;
 use crate::protocol::names::PLACE;
