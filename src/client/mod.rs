@@ -46,9 +46,6 @@ use self::window::Window;
 use crate::kv::{Op, Refusal};
 use crate::wire::{Answer, Ask, ClientId, ClusterId, Envelope, NodeId, Read, Role};
 
-/// The most bytes of keys and values in a cluster. A snapshot of over 1 GiB couldn't be read back.
-pub const DATA_BYTES_MAX: u64 = 512 << 20;
-
 /// What goes into a client.
 #[derive(Clone, Debug)]
 pub enum Input {
@@ -61,9 +58,6 @@ pub enum Input {
     /// The best node to ask, from a host that doesn't call [`Client::set_members`]. If it is a new
     /// leader or candidate, all requests are retried at once.
     Target(Target),
-    /// The size of the cluster's data in bytes, as its leader last reported it. Optional: without it,
-    /// the client doesn't enforce [`DATA_BYTES_MAX`].
-    DataBytes(u64),
     /// Retries the requests that are due, and ends the calls whose time is up.
     Tick,
     /// Ends all calls with [`Error::Cancelled`]. Later writes get a new session.
@@ -148,7 +142,7 @@ pub enum Error {
     NoSession(NodeId),
     /// Not sent: earlier requests filled the window until its time was up.
     SendWindowFull,
-    /// Not sent: the write would take the cluster beyond [`DATA_BYTES_MAX`].
+    /// The write has no effect, because it would take the cluster beyond [its limit](crate::node::capacity::DATA_BYTES_MAX).
     ClusterFull,
     /// A write that is sent once was returned by `node`, which names this `leader`, or 0. If the node led when it got
     /// the write, that may still take effect.
@@ -193,7 +187,6 @@ pub struct Client {
     target: Target,
     discovery: Discovery,
     writes: Writes,
-    data_bytes: u64,
     /// Calls that haven't been sent yet, for each kind.
     queues: [VecDeque<Call>; RequestKind::ALL.len()],
     /// Requests that have no answer yet, by their id.
@@ -243,7 +236,6 @@ impl Client {
             target: Target::Nobody,
             discovery: Discovery::default(),
             writes: Writes::default(),
-            data_bytes: 0,
             queues: Default::default(),
             in_flight: BTreeMap::new(),
             next_request: 1,
@@ -270,7 +262,6 @@ impl Client {
                 self.on_target(now_ms, target);
                 self.open_session_early(now_ms);
             }
-            Input::DataBytes(bytes) => self.data_bytes = bytes,
             Input::Tick => {
                 self.end_calls(now_ms, None);
                 self.retry_due(now_ms);

@@ -8,7 +8,7 @@ use raft::eraftpb::{Entry, Message, MessageType};
 
 use super::apply::conf_change;
 use super::reads::READS_MAX;
-use super::{ELECTION_TICKS, Node};
+use super::{ELECTION_TICKS, Node, capacity};
 use crate::edition::{self, Change};
 use crate::kv::command::check_key;
 use crate::kv::{Applied, Command, Outcome, Refusal};
@@ -145,6 +145,7 @@ impl Node {
     fn propose(&mut self, client: ClientId, requests: Vec<Request>, replies: &mut Vec<Reply>) {
         let mut entries = Vec::with_capacity(requests.len());
         let mut proposed = Vec::with_capacity(requests.len());
+        let mut room = self.room();
         for request in requests {
             if self.waiters.0.len() + entries.len() >= WAITERS_MAX {
                 let answer = Answer::Refused(Refusal::Busy);
@@ -161,7 +162,7 @@ impl Node {
                 ask => {
                     if let Some(command) = command(ask) {
                         entries.push(Entry {
-                            data: command.encode().into(),
+                            data: room.encode(command).into(),
                             ..Entry::default()
                         });
                         proposed.push(request.id);
@@ -308,7 +309,7 @@ impl Node {
         };
         let answer = match applied {
             Some(applied) if waiter.term == term => match applied.outcome {
-                Outcome::Refused(refusal) => Answer::Refused(refusal),
+                Outcome::Refused(refusal) => Answer::Refused(capacity::for_client(refusal)),
                 _ => Answer::Applied(applied),
             },
             _ => Answer::Retry,
