@@ -20,8 +20,9 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
+use tabraft::frame::Kind;
 use tabraft::kv::Refusal;
-use tabraft::node::{Input, Node, Output};
+use tabraft::node::{Input, Node, Output, log};
 use tabraft::wal::snapshot;
 use tabraft::wire::{
     self, Address, Answer, Ask, Body, ClientId, ClusterId, Envelope, LogEntry, NodeId, Read, Reply,
@@ -159,7 +160,9 @@ impl Archiver {
         let (waiting, others): (Vec<_>, Vec<_>) =
             replies.into_iter().partition(|reply| match reply.answer {
                 // A node that has lost records also lacks their sessions.
-                Answer::Applied(_) | Answer::Refused(Refusal::SessionExpired) => true,
+                Answer::Applied(_) | Answer::Refused(Refusal::SessionExpired | Refusal::Full) => {
+                    true
+                }
                 Answer::Value(_) | Answer::Pairs(_) => {
                     !self.stale_reads.contains(&(client, reply.id))
                 }
@@ -428,7 +431,10 @@ impl Archiver {
             Some(head.shut_out(content, last_id + 1, content.voters.len() as u64))
         } else if node.applied() < content.last_index {
             None
-        } else if has_new_snapshot || node.log().first() > content.last_index + 1 {
+        } else if has_new_snapshot
+            || is_too_long(node, content)
+            || node.log().first() > content.last_index + 1
+        {
             self.write_snapshot(node, head)
         } else {
             self.append(node, head, content)
@@ -437,7 +443,8 @@ impl Archiver {
 
     fn write_snapshot(&self, node: &Node, head: &Head) -> Option<Swap> {
         let (index, membership) = (node.applied(), node.membership());
-        let term = node.log().term_at(index)?;
+        let term = node.log().term_at(index);
+        let term = term.filter(|_| node.fits_into_snapshot())?;
         let bytes = snapshot::encode(
             self.cluster,
             (index, term),
@@ -502,6 +509,13 @@ impl Archiver {
             commit,
         }
     }
+}
+
+/// Whether the archive's entries would no longer fit into the one record in which a restore writes them to a node's disk.
+fn is_too_long(node: &Node, content: &Content) -> bool {
+    let new = node.log().iter_from(content.last_index + 1);
+    let bytes = content.bytes + new.map(log::cost).sum::<u64>();
+    bytes > Kind::Record.payload_max() as u64
 }
 
 fn reply_bytes(reply: &Reply) -> usize {
