@@ -1,7 +1,6 @@
 //! Passes messages from other tabs and events of this tab's workers to the handles.
 
 use futures_channel::oneshot;
-use tabraft::client::Input;
 use wasm_bindgen_futures::spawn_local;
 
 use super::Control;
@@ -56,13 +55,6 @@ impl Control {
                 };
                 peers.watch_tab(&from);
                 peers.on_status(from, *status);
-                if let Some(connection) = peers.connection()
-                    && peers.state().leader() == Some(id)
-                {
-                    connection
-                        .requests
-                        .handle(Input::DataBytes(telemetry.data_bytes));
-                }
                 peers.page.updates.publish(Update::Timer(id, timer));
             }
             TabMessage::Event {

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use tabraft::kv::session::WriteState;
 use tabraft::kv::{Applied, Command, Outcome};
 use tabraft::node::Node;
+use tabraft::node::capacity::is_placeholder;
 
 use super::WriteId;
 
@@ -66,6 +67,10 @@ impl Search {
         }
         let state = node.store().write_state(session, seq);
         match state {
+            // The cluster was full, so a placeholder has taken the write's sequence number.
+            WriteState::Applied(result) if matches!(result.outcome, Outcome::Refused(_)) => {
+                return Finding::GivenUp { applied };
+            }
             WriteState::Applied(result) => {
                 return Finding::Applied {
                     index: result.index,
@@ -90,7 +95,9 @@ impl Search {
             if write.seq != seq {
                 continue;
             }
-            return if is_given_up {
+            return if write.is_placeholder {
+                Finding::GivenUp { applied }
+            } else if is_given_up {
                 Finding::Ignored { index }
             } else if is_expired {
                 // The log doesn't show whether the session was dropped before or after this entry.
@@ -111,7 +118,7 @@ impl Search {
 
     fn first_copy(self, node: &Node, from: u64) -> Option<Position> {
         self.session_writes(node, from)
-            .find(|write| write.seq == self.write.seq)
+            .find(|write| write.seq == self.write.seq && !write.is_placeholder)
             .map(|write| write.position)
     }
 
@@ -124,7 +131,7 @@ impl Search {
                     session,
                     seq,
                     answered_below,
-                    ..
+                    op,
                 } if session == self.write.session => Some(LoggedWrite {
                     position: Position {
                         index: entry.index,
@@ -132,6 +139,7 @@ impl Search {
                     },
                     seq,
                     answered_below,
+                    is_placeholder: is_placeholder(&op),
                 }),
                 _ => None,
             })
@@ -142,4 +150,5 @@ struct LoggedWrite {
     position: Position,
     seq: u64,
     answered_below: u64,
+    is_placeholder: bool,
 }
