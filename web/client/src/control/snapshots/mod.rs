@@ -60,7 +60,7 @@ impl Snapshots {
         temporary_keys::remove(&mut state.store);
         page.progress.show("Making the file", None).await;
         let name = format!("tabraft-{}-{}.tbrf", page.name, state.index);
-        let file = Download::new(name, &state.encode_backup())?;
+        let file = Download::new(name, &backup::encode(&state)?)?;
         Ok(Backup {
             file,
             index: state.index,
