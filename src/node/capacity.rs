@@ -98,8 +98,8 @@ impl Node {
         Room(free.saturating_sub(pending))
     }
 
-    /// Whether the next WAL record has room for a message's entries. While a follower's disk hangs, the leader keeps sending
-    /// entries, and they would all go into that record. It sends them again if they are dropped.
+    /// Whether the next WAL record has room for a message's entries. That record collects all that arrives while the disk hangs,
+    /// and a crashed leader's log arrives as a single message. A leader sends dropped entries again.
     pub(super) fn fits_into_record(&self, message: &RaftMessage) -> bool {
         let overhead = log::ENTRY_OVERHEAD_BYTES * message.entries.len() as u64;
         let bytes = message.entry_bytes() + overhead;

@@ -2,6 +2,8 @@
 //! limit is lifted.
 
 use bytes::Bytes;
+use model::outcome::WriteId;
+use model::outcome::search::{Finding, Search};
 use tabraft::kv::{NO_SESSION, Op, Outcome, Refusal};
 use tabraft::node::{Config, Input, Limits, Node, Output};
 use tabraft::wal::{Tables, bootstrap, replay};
@@ -265,6 +267,13 @@ fn all_attempts_of_a_write_get_the_same_answer_from_a_full_cluster() {
     host.commit(vec![delete("a")]);
     assert_eq!(outcomes(host.commit(vec![write(2, "b")])), [FULL]);
     assert!(host.node.store().is_empty());
+
+    // A tab whose call has timed out must not take the refusal in the log for a committed write.
+    let search = Search {
+        write: WriteId { session, seq: 2 },
+        after: session,
+    };
+    assert!(matches!(search.run(&host.node), Finding::GivenUp { .. }));
 }
 
 #[test]
