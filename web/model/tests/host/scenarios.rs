@@ -374,6 +374,11 @@ fn a_follower_that_was_away_during_a_failover_starts_no_election_when_it_returns
             let (mut world, leader) = cluster(5);
             let (away, term) = ((leader + away - 1) % 5 + 1, world.node(leader).term());
             if is_frozen {
+                // It gets the crashed leader's lock before any message of the new leader.
+                let (to, fault) = (away, LinkFault::CUT);
+                for from in 1..=5 {
+                    world.update(from, vec![FaultyLink { from, to, fault }]);
+                }
                 world.freeze(away, 2_000);
             } else {
                 world.call(away, WorkerCall::Pause);
