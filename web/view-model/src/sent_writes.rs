@@ -20,11 +20,6 @@ impl Sent {
     fn is_unanswered(&self) -> bool {
         !self.is_waiting || matches!(self.write.outcome, Some(WriteOutcome::Discarded(_)))
     }
-
-    fn is_open(&self) -> bool {
-        let outcome = self.write.outcome.as_ref();
-        outcome.is_none_or(WriteOutcome::is_open)
-    }
 }
 
 /// All times are on the cluster's clock.
@@ -146,14 +141,18 @@ impl SentWrites {
 
     /// Stops following the oldest open write if there are too many, and forgets the oldest of the others.
     fn keep_limits(&mut self, now_ms: f64) {
-        let mut open = self.all.iter_mut().rev().filter(|sent| sent.is_open());
+        let mut open = self
+            .all
+            .iter_mut()
+            .rev()
+            .filter(|sent| sent.write.is_open());
         if let Some(oldest) = open.nth(FOLLOWED_MAX) {
             oldest.write.outcome = Some(WriteOutcome::Unknown(Missing::TooMany));
             oldest.changed_ms = now_ms;
             self.released.push(oldest.write.number);
         }
         if self.all.len() > WRITES_MAX
-            && let Some(oldest) = self.all.iter().find(|sent| !sent.is_open())
+            && let Some(oldest) = self.all.iter().find(|sent| !sent.write.is_open())
         {
             self.forget(oldest.write.number);
         }

@@ -75,6 +75,10 @@ pub struct WriteRow {
 }
 
 impl UnansweredWrite {
+    pub fn is_open(&self) -> bool {
+        self.outcome.as_ref().is_none_or(WriteOutcome::is_open)
+    }
+
     pub fn row(&self) -> WriteRow {
         let ending = if self.has_timed_out {
             "timed out."

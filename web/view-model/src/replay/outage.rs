@@ -84,6 +84,17 @@ pub fn has_majority(history: &History, at_ms: f64) -> bool {
     })
 }
 
+/// The running voters that reach a majority without counting the `excluded` nodes.
+pub fn reaching_majority_without(history: &History, excluded: &[u64], at_ms: f64) -> Vec<u64> {
+    with_facts(history, at_ms, |facts| {
+        facts.running_ids(|node| {
+            let mut reached = facts.reached(node.id);
+            reached.retain(|id| !excluded.contains(id));
+            facts.quorum.contains(node.id) && facts.quorum.is_majority(&reached)
+        })
+    })
+}
+
 pub fn reaches_majority(history: &History, id: u64, at_ms: f64) -> bool {
     with_facts(history, at_ms, |facts| {
         facts.quorum.is_majority(&facts.reached(id))

@@ -66,7 +66,14 @@ impl Results {
         }
         let old = failover.as_ref().and_then(Failover::transferred_by);
         let old = old.and_then(|old| history.at(won_ms)?.node(old));
+        let began_ms = failover
+            .as_ref()
+            .map_or(won_ms, |failover| failover.began_ms);
+        let is_steady = !reports
+            .iter()
+            .any(|report| report.changes_timing() && (began_ms..=won_ms).contains(&report.at_ms));
         let election = Election {
+            settings: self.settings_at(won_ms, reports).filter(|_| is_steady),
             winner,
             term,
             failover,

@@ -8,6 +8,7 @@
 //! Both can arrive late. So [`Results::update`] takes back everything since the earliest change, and reads both sources again
 //! from there, in the order of time. [`words`] turns a [`Row`] into sentences, and [`markdown`] the whole list into text.
 
+mod disks;
 mod election;
 pub mod links;
 pub mod markdown;
@@ -51,14 +52,12 @@ pub enum Input {
     /// The series of faults that runs now, in any tab.
     Series(Option<SeriesKind>),
     /// A node has taken a snapshot, because the visitor asked for one.
-    SnapshotTaken {
-        node: u64,
-        index: u64,
-    },
+    SnapshotTaken { node: u64, index: u64 },
     /// One of the visitor's writes has ended without an answer, or its outcome has changed.
     Write(UnansweredWrite),
     /// A simulation has gone to another moment, which has these settings. What came after the input's time never happened.
     Jumped(Arc<Settings>),
+    /// Removes all rows, except those of writes that are still open.
     Clear,
 }
 
@@ -142,7 +141,9 @@ impl Results {
             Input::Clear => {
                 let newest_ms = self.rows.iter().map(Row::last_ms).reduce(f64::max);
                 self.since_ms = newest_ms.map_or(self.since_ms, f64::next_up);
-                self.rows.clear();
+                // The visitor must still learn what becomes of these.
+                self.rows
+                    .retain(|row| matches!(&row.cause, Cause::Write(write) if write.is_open()));
             }
             Input::Settings {
                 settings,

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use super::Results;
+use super::disks::blocking_disks;
 use super::links::LinkChange;
 use super::reported::Report;
 use super::row::{Cause, Down, Effect, Members};
@@ -66,7 +67,7 @@ impl Results {
             Down::Ended(ending)
         };
         if let Some(row) = self.add_down(at_ms, node, how, history, reports) {
-            self.add_harm(row, at_ms, history);
+            self.add_harm(row, at_ms, history, reports);
         }
     }
 
@@ -138,7 +139,7 @@ impl Results {
             return self.add_effect(row, at_ms, Effect::Returned { node, tab });
         }
         let row = self.add(at_ms, Cause::Restarted { node, recovery }, reports);
-        self.add_relief(row, &[node], history);
+        self.add_relief(row, &[node], history, reports);
     }
 
     /// Whether a node's start follows from its end in this row, so that it needs no row of its own.
@@ -171,11 +172,11 @@ impl Results {
             Some(State::Paused) => {
                 let is_leader = is_leader(&before(history, at_ms), node);
                 let row = self.add(at_ms, Cause::Paused { node, is_leader }, reports);
-                self.add_harm(row, at_ms, history);
+                self.add_harm(row, at_ms, history, reports);
             }
             Some(State::Running) => {
                 let row = self.add(at_ms, Cause::Resumed { node }, reports);
-                self.add_relief(row, &[node], history);
+                self.add_relief(row, &[node], history, reports);
             }
             _ => {}
         }
@@ -189,27 +190,30 @@ impl Results {
         let (cuts, rejoined) = (!change.cut.is_empty(), change.rejoined.clone());
         let row = self.add(at_ms, Cause::Links(change), reports);
         if cuts {
-            self.add_harm(row, at_ms, history);
+            self.add_harm(row, at_ms, history, reports);
         }
-        self.add_relief(row, &rejoined, history);
+        self.add_relief(row, &rejoined, history, reports);
     }
 
     /// Adds what a fault has done to the leader and the majority.
-    fn add_harm(&mut self, row: usize, at_ms: f64, history: &History) {
+    fn add_harm(&mut self, row: usize, at_ms: f64, history: &History, reports: &VecDeque<Report>) {
         // A member that doesn't answer this page may still reach the others.
         if history.infers_points {
             return;
         }
         let old = leader_at(history, at_ms.next_down());
+        let hung = blocking_disks(history, reports, at_ms);
         if let Some(leader) = old {
             let status = before(history, at_ms);
             let term = status.node(leader).map_or(0, |node| node.term);
-            let effect = if leader_at(history, at_ms) == old {
-                Effect::KeptMajority { leader }
-            } else {
-                Effect::LostLeader { leader, term }
-            };
-            self.add_effect(row, at_ms, effect);
+            if leader_at(history, at_ms) != old {
+                self.add_effect(row, at_ms, Effect::LostLeader { leader, term });
+            } else if hung.is_none() {
+                self.add_effect(row, at_ms, Effect::KeptMajority { leader });
+            }
+        }
+        if let Some(hung) = hung {
+            self.add_effect(row, at_ms, Effect::TooFewDisks { hung });
         }
         if !has_majority(history, at_ms) && has_majority(history, at_ms.next_down()) {
             self.add_effect(row, at_ms, Effect::NoMajority);
@@ -217,9 +221,20 @@ impl Results {
     }
 
     /// Adds what a repair has done to the majority, and what the nodes that it brings back have missed.
-    fn add_relief(&mut self, row: usize, returning: &[u64], history: &History) {
+    fn add_relief(
+        &mut self,
+        row: usize,
+        returning: &[u64],
+        history: &History,
+        reports: &VecDeque<Report>,
+    ) {
         let at_ms = self.rows[row].at_ms;
-        if has_majority(history, at_ms) && !has_majority(history, at_ms.next_down()) {
+        let could_commit = |at_ms| {
+            has_majority(history, at_ms) && blocking_disks(history, reports, at_ms).is_none()
+        };
+        if let Some(hung) = blocking_disks(history, reports, at_ms) {
+            self.add_effect(row, at_ms, Effect::TooFewDisks { hung });
+        } else if could_commit(at_ms) && !could_commit(at_ms.next_down()) {
             self.add_effect(row, at_ms, Effect::MajorityBack);
         }
         let status = history.status_at(at_ms, "").unwrap_or_default();

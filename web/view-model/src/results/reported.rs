@@ -7,7 +7,9 @@ use super::row::{Cause, Down, Effect, Experiment, Members, SeriesKind};
 use super::words::changed_settings;
 use super::{LATE_INPUT_MS, REPORTS_MAX, Results, SERIES_MAX};
 use crate::history::History;
+use crate::settings::labels::idle_heartbeat_ms;
 use crate::write_result::UnansweredWrite;
+use model::DiskFault;
 use model::recording::event::Occurrence;
 use model::recording::point::Ending;
 use model::settings::Settings;
@@ -39,6 +41,20 @@ impl Report {
     pub fn cause(at_ms: f64, cause: Cause) -> Self {
         let what = Reported::Cause(cause);
         Self { at_ms, what }
+    }
+
+    /// Whether it changes the election timeout, or how often an idle leader sends a heartbeat.
+    pub fn changes_timing(&self) -> bool {
+        let timing = |settings: &Settings| (settings.timeout_ms(), idle_heartbeat_ms(settings));
+        matches!(&self.what, Reported::Cause(Cause::Settings { before, after, .. }) if timing(before) != timing(after))
+    }
+
+    /// The fault that it gives this node's disk.
+    pub fn disk_fault_of(&self, id: u64) -> Option<DiskFault> {
+        match self.what {
+            Reported::Cause(Cause::Disk { node, fault }) if node == id => Some(fault),
+            _ => None,
+        }
     }
 
     pub fn is_revival_of(&self, id: u64) -> bool {

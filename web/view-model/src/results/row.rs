@@ -161,6 +161,10 @@ pub enum Effect {
     },
     /// Because of the fault, no running node reached a majority.
     NoMajority,
+    /// Just after the cause, there was a majority only together with these nodes, whose disks were hanging.
+    TooFewDisks {
+        hung: Vec<u64>,
+    },
     /// Because of the repair, a running node reached a majority again.
     MajorityBack,
     Elected(Election),
@@ -222,6 +226,8 @@ pub struct Election {
     pub deposed: Option<u64>,
     /// Whether the old leader passed on the lead while its disk was hanging.
     pub has_hung_disk: bool,
+    /// The settings in force, unless they are unknown or the timing has changed during the failover.
+    pub settings: Option<Arc<Settings>>,
 }
 
 impl Row {

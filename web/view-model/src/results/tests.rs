@@ -592,3 +592,67 @@ fn repeated_settings_and_series_are_known() {
     }
     assert!(!tab.results.knows(&Input::Clear));
 }
+
+#[test]
+fn a_leader_does_not_keep_its_majority_with_a_disk_that_hangs() {
+    let hangs = model::DiskFault::delay(model::DiskFault::HANG_MS);
+    for (fault, consequence) in [
+        (
+            hangs,
+            "No write could be committed, because node 2's disk was hanging.",
+        ),
+        (
+            model::DiskFault::default(),
+            "Node 1, the leader, kept its majority.",
+        ),
+    ] {
+        let mut tab = Tab::new();
+        tab.occur(2, Occurrence::Disk(hangs));
+        tab.occur(2, Occurrence::Disk(fault));
+        tab.end(3, Ending::Crashed);
+        assert_eq!(tab.rows()[2], format!("Node 3 crashed. {consequence}"));
+    }
+}
+
+#[test]
+fn a_restart_brings_no_majority_back_while_a_disk_hangs() {
+    let mut tab = Tab::new();
+    tab.end(2, Ending::Crashed);
+    tab.end(3, Ending::Crashed);
+    let hangs = model::DiskFault::delay(model::DiskFault::HANG_MS);
+    tab.occur(1, Occurrence::Disk(hangs));
+    tab.restart(3);
+    assert_eq!(
+        tab.rows()[3],
+        "Node 3 restarted. No write could be committed, because node 1's disk was hanging."
+    );
+}
+
+#[test]
+fn a_timeout_that_changes_during_a_failover_is_not_quoted() {
+    let mut tab = Tab::new();
+    tab.end(1, Ending::Crashed);
+    tab.configure(&Change::of(&[("tick_ms", "20")]));
+    tab.elect(3, 300.0, CampaignCause::Timeout);
+    let text = tab.open(0);
+    assert!(
+        text.contains("won term 3") && !text.contains("500 ms"),
+        "{text}"
+    );
+}
+
+#[test]
+fn clearing_the_list_keeps_a_write_that_is_still_open() {
+    let mut tab = Tab::new();
+    let at_ms = tab.script.now_ms + 0.5;
+    tab.send(write(1, at_ms, None));
+    tab.end(3, Ending::Crashed);
+    tab.update();
+    tab.send(Input::Clear);
+    let discarded = WriteOutcome::Discarded(Discarded::GivenUp);
+    tab.send(write(1, at_ms, Some(discarded)));
+    assert_eq!(
+        tab.rows(),
+        ["city = Oslo timed out. Discarded. It will never take effect."]
+    );
+}

@@ -264,7 +264,7 @@ impl RowText {
         let has = |wanted: &Effect| row.effects().any(|effect| effect == wanted);
         let has_election = row.election().is_some();
         match effect {
-            Effect::Elected(election) => self.add_election(election, row),
+            Effect::Elected(election) => self.add_election(election),
             Effect::KeptMajority { leader } if !has_election && row.cause.is_fault() => {
                 self.say(format!(
                     "Node {}, the leader, kept its majority.",
@@ -288,6 +288,16 @@ impl RowText {
                 "That started an instant failover, which node {} won.",
                 name(winner)
             )),
+            Effect::TooFewDisks { hung } => self.say(match hung[..] {
+                [id] => format!(
+                    "No write could be committed, because node {}'s disk was hanging.",
+                    name(id)
+                ),
+                _ => format!(
+                    "No write could be committed, because the disks of {} were hanging.",
+                    nodes(hung)
+                ),
+            }),
             Effect::MajorityBack => self.say("That brought a majority back.".to_owned()),
             &Effect::SteppedDown { node, .. } if self.title.is_empty() => {
                 self.title = format!("Node {} stepped down as leader", name(node));
@@ -361,7 +371,7 @@ impl RowText {
         }
     }
 
-    fn add_election(&mut self, election: &Election, row: &Row) {
+    fn add_election(&mut self, election: &Election) {
         let (winner, term) = (name(election.winner), election.term);
         let won = format!("Node {winner} won term {term}");
         let is_own_row = self.title.is_empty();
@@ -443,7 +453,7 @@ impl RowText {
                 "Node {old}'s disk was hanging, so node {old} couldn't acknowledge writes."
             ));
         }
-        let settings = row.settings.as_deref();
+        let settings = election.settings.as_deref();
         self.details
             .extend(settings.and_then(|settings| early_timeout(failover, settings)));
     }

@@ -166,7 +166,7 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
                     class="link"
                     type="button"
                     data-testid="results-clear"
-                    title="Empties this list. The cluster stays as it is."
+                    title="Removes all rows except writes that are still open. The cluster stays as it is."
                     hidden=shown.viewing
                     on:click=clear
                 >
