@@ -64,7 +64,7 @@ pub struct WriteRow {
     pub tone: Tone,
     /// Follows the write's label: "timed out." or "got no answer."
     pub ending: &'static str,
-    /// "Still open", "Committed", "Discarded" or "Unknown".
+    /// "Still open", "Committed", "No change", "Discarded" or "Unknown".
     pub verdict: &'static str,
     /// One short sentence for a closed row.
     pub brief: String,
@@ -100,7 +100,11 @@ impl UnansweredWrite {
             tone: tone(outcome, self.kind),
             ending,
             verdict: match outcome {
-                WriteOutcome::Committed { .. } => "Committed",
+                WriteOutcome::Committed { effect, .. } => match (self.kind, effect) {
+                    (_, Some(false)) => "No change",
+                    (RequestKind::Swap | RequestKind::Edit, None) => "Unknown",
+                    _ => "Committed",
+                },
                 WriteOutcome::Discarded(_) => "Discarded",
                 WriteOutcome::Open(_) => "Still open",
                 WriteOutcome::Unknown(_) => "Unknown",
@@ -364,7 +368,7 @@ mod tests {
     }
 
     #[test]
-    fn a_swap_whose_answer_is_gone_is_not_said_to_have_matched() {
+    fn only_a_swap_that_has_matched_is_called_committed() {
         let row = |effect| {
             let write = UnansweredWrite {
                 number: 1,
@@ -376,13 +380,20 @@ mod tests {
                 outcome: Some(WriteOutcome::Committed { index: 7, effect }),
             };
             let row = write.row();
-            assert_eq!(row.verdict, "Committed");
-            (row.tone, row.brief)
+            (row.verdict, row.tone, row.brief)
         };
         let unknown = "Whether the comparison matched is unknown.";
-        assert_eq!(row(None), (Tone::Neutral, unknown.to_owned()));
+        assert_eq!(row(None), ("Unknown", Tone::Neutral, unknown.to_owned()));
         let matched = "The comparison matched.";
-        assert_eq!(row(Some(true)), (Tone::Good, matched.to_owned()));
+        assert_eq!(
+            row(Some(true)),
+            ("Committed", Tone::Good, matched.to_owned())
+        );
+        let failed = "The comparison failed.";
+        assert_eq!(
+            row(Some(false)),
+            ("No change", Tone::Neutral, failed.to_owned())
+        );
     }
 
     #[test]
