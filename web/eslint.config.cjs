@@ -7,4 +7,14 @@ module.exports = [
   recommended,
   // tsc knows the browser's names better.
   { rules: { "no-undef": "off" } },
+  {
+    files: ["www/experiments/*.js"],
+    ignores: ["www/experiments/writes.js"],
+    rules: {
+      "no-restricted-properties": [
+        "error",
+        ...["put", "cas", "delete"].map((property) => ({ object: "tabraft", property, message: "Use writes.js, which changes only unused keys." })),
+      ],
+    },
+  },
 ];

@@ -35,6 +35,7 @@ export const bothDisks = {
   nodes: 2,
   real: true,
   archive: true,
+  replaces: true,
   query: "&archive=on",
   steps: [
     {

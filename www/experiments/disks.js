@@ -3,12 +3,12 @@
 import {
   MAY_BE_DOWN, SHORT_LOG, allStored, chooseFollower, diskOf, diskUntouched, recovery, showFollower, startFollower,
 } from "./follower.js";
-import { addVoter, crashLeader, ending, hasHad, lastEvent, list, put, settings, start } from "./hands.js";
+import { AFTER_CRASH, addVoter, crashLeader, ending, hasHad, lastEvent, list, put, settings, start } from "./hands.js";
 import { showInside } from "./inside.js";
 import { nothingLost, readKey } from "./keys.js";
-import { Astray, caughtUp, client, hasEnded, leaderOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
+import { Astray, caughtUp, hasEnded, leaderOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
 import { HEALTHY, PRODUCTION, aLeader, diskEvent, ended, notRestarted, settingsAre, working } from "./needs.js";
-import { pairs, readBack, write } from "./writes.js";
+import { pairs, putOwn, readBack, write } from "./writes.js";
 
 const isOutOfRoom = ({ state, problemCode }) => state === "failed" && problemCode === "STORAGE_FULL";
 
@@ -239,7 +239,7 @@ export const twoNodes = {
         terms: ["majority"],
       },
       async (lab) => {
-        lab.alone = await lab.refusal(client.put("experiment/two", "alone", { timeoutMs: 1_500 }));
+        lab.alone = await lab.refusal(putOwn(lab, AFTER_CRASH, "alone", { timeoutMs: 1_500 }));
         return `${lab.alone === "acknowledged" ? "Yes" : "No"}. Node ${lab.old.id} crashed, and a write ${ending(lab.alone)}.`;
       },
     ),
@@ -264,7 +264,7 @@ export const twoNodes = {
         why: "A tab restarted the node from its disk at once, so the majority was back. A server can restart like that too. It needs shared storage only to restart on another machine.",
       },
       async (lab) => {
-        lab.took = await lab.writes("experiment/after");
+        lab.took = await lab.writes(AFTER_CRASH);
         const status = await lab.status();
         lab.revived = nodeOf(status, lab.next.id);
         lab.kept = await readKey(status, lab.two, 4);

@@ -1,9 +1,10 @@
 // How a leader is elected, and what happens when it crashes, is cut off or sleeps.
 
-import { buttons, crashLeader, ending, hasHad, heal, lastEvent, list, put, runs, start, votersOf } from "./hands.js";
+import { AFTER_CRASH, buttons, crashLeader, ending, hasHad, heal, lastEvent, list, put, runs, start, votersOf } from "./hands.js";
 import { nothingLost, putsOf, quoted, readKey, shortened } from "./keys.js";
 import { Astray, caughtUp, client, isCutOff, leaderOf, membersOf, ms, nodeOf, restore, termAt } from "./lab.js";
 import { ended, leadsUntil, notRestarted, working } from "./needs.js";
+import { SHARED, deleteOwn, putOwn } from "./writes.js";
 
 const CUT_OFF_MS = 700;
 const LONG_SLEEP_TICKS = 40;
@@ -34,7 +35,7 @@ export const firstElection = {
       needs: ANY_STOPPED,
       ask: "Click each node, then press “Shut down”.",
       at: (_, status) => buttons("stop", runningOf(status)),
-      why: "No election starts while a leader runs, so this lesson begins without one. Nothing is lost, because the logs are on disk.",
+      why: "A leader that shuts down first asks another node to take over, so you may have seen elections. Now no leader is left. The logs are still on disk.",
       act: async (lab) => {
         for (const { id } of runningOf(await lab.status())) await tabraft.stop(id);
       },
@@ -164,10 +165,10 @@ export const leaderCrash = {
         replay: true,
       },
       async (lab) => {
-        lab.took = await lab.writes("experiment/after");
+        lab.took = await lab.writes(AFTER_CRASH);
         lab.successor = await lab.leader();
         // It would hide the visitor's key on the cards.
-        await tabraft.delete("experiment/after", { node: lab.successor.id });
+        await deleteOwn(lab, [lab.keys[AFTER_CRASH]]);
         return `Yes. Node ${lab.old.id} crashed, and the next write took ${ms(lab.took)}.`;
       },
     ),
@@ -233,7 +234,7 @@ export const staleLeader = {
   nodes: 3,
   orMore: true,
   steps: [
-    put("first"),
+    put("first", {}, { isShared: true }),
     {
       title: "Cut off the leader",
       needs: [...OLD_CUT_OFF, leadsUntil("old", (_, { id }, status) => isCutOff(id, status))],
@@ -256,7 +257,7 @@ export const staleLeader = {
         lab.isCutOff = await isCutOff(id, status);
         if (!lab.isCutOff) return;
         // At once, before check quorum makes it step down.
-        lab.asked ??= lab.refusal(client.put(lab.first.key, "alone", { node: id, timeoutMs: CUT_OFF_MS }));
+        lab.asked ??= lab.refusal(putOwn(lab, SHARED, "alone", { node: id, timeoutMs: CUT_OFF_MS }));
         lab.next = status.nodes.find((it) => it.role === "leader" && it.id !== id && it.term > term);
         if (!lab.next) return;
         lab.write = await lab.asked;
@@ -337,7 +338,7 @@ export const pausedLeader = {
   nodes: 3,
   orMore: true,
   steps: [
-    put("awake"),
+    put("awake", {}, { isShared: true }),
     {
       title: "Pause the leader",
       needs: [...OLD_PAUSED, leadsUntil("old", ({ old }, { state, term }) => state === "paused" && term === old.term)],

@@ -4,6 +4,7 @@ import { buttons, capitalized, ending, list, settings } from "./hands.js";
 import { quoted } from "./keys.js";
 import { Astray, client, followersOf, isSimulated, leaderOf, membersOf, nodeOf, orBack, restore, termAt } from "./lab.js";
 import { PRODUCTION, arrange, arranged, settingsAre, slowTime, working } from "./needs.js";
+import { putOwn } from "./writes.js";
 
 const KEY = "experiment/x";
 /** An entry so large that it fills a message: the leader's next entry is sent separately. */
@@ -69,7 +70,7 @@ export const figure8 = {
       look: async (lab) => {
         const { tickMs } = lab.now;
         Object.assign(lab, { tickMs, slowMs: SLOW_TICKS * tickMs });
-        await client.put(KEY, "old");
+        await putOwn(lab, KEY, "old");
         const status = await lab.settled();
         const old = leaderOf(status);
         const [other, ...others] = followersOf(status).map(({ id }) => id);
@@ -77,7 +78,7 @@ export const figure8 = {
         await arrange(lab, () => tabraft.partition([lab.pair]));
         const [leader, second] = lab.pair;
         const timeoutMs = WRITE_TICKS * lab.tickMs;
-        lab.write = await lab.refusal(client.put(KEY, newValue(), { node: leader, timeoutMs }));
+        lab.write = await lab.refusal(putOwn(lab, KEY, newValue(), { node: leader, timeoutMs }));
         await lab.until("the second node has no entry", (status) =>
           lab.pair.every((id) => termAt(nodeOf(status, id), lab.index) === lab.term));
         if (nodeOf(await lab.status(), leader).commit >= lab.index) throw new Astray("Another write came between.");
@@ -173,7 +174,7 @@ export const figure8 = {
         if (!equal || one.applied <= lab.index) return;
         lab.terms = new Set(nodes.map((node) => termAt(node, lab.index)));
         if (nodes.some(({ firstIndex }) => firstIndex > lab.index)) throw new Astray(`A snapshot has replaced entry ${lab.index}.`, 1);
-        lab.value = await client.get(KEY);
+        lab.value = await client.get(lab.keys[KEY]);
         return `All nodes had the same data. Entry ${lab.index} is from term ${[...lab.terms].join(", ")}.`;
       },
       wait: (_, status) => {

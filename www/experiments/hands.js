@@ -4,9 +4,13 @@
 // `texts` are a step's own fields: `title`, `why` and so on, as lab.js describes them. They replace the usual ones.
 
 import { putsOf, quoted } from "./keys.js";
-import { Astray, EVERY_MS, caughtUp, client, hasEnded, nodeOf, orBack, sleep } from "./lab.js";
+import { Astray, EVERY_MS, caughtUp, hasEnded, nodeOf, orBack, sleep } from "./lab.js";
 import { HEALTHY, ended, leadsUntil, working, wrongSettings } from "./needs.js";
 import { hasExpired, runningMs } from "./running_time.js";
+import { SHARED, isChosen, keyOf, putOwn, shareKey } from "./writes.js";
+
+/** The name of the key that the page writes after a crash. */
+export const AFTER_CRASH = "experiment/after";
 
 /** "no node", "node 2", "nodes 1 and 3", "nodes 1, 2 and 3". */
 export const list = (ids) => {
@@ -36,17 +40,20 @@ export const ending = (code) =>
 /** The test ids of a button of each of these nodes. */
 export const buttons = (name, nodes) => nodes.map(({ id }) => `${name}-${id}`).join(" ");
 
-/** The newest put that the leader has applied after entry `from`, of any key or of this one; nothing if there is none. */
-export const putAfter = async (status, from, key) => {
+/** The newest put that the leader has applied after entry `from`, of a key that `counts`; nothing if there is none. */
+export const putAfter = async (status, from, counts = () => true) => {
   const leader = nodeOf(status, status.leader);
-  return leader && (await putsOf(leader.id, from, leader.applied)).find((found) => !found.ignored && (key === undefined || found.key === key));
+  return leader && (await putsOf(leader.id, from, leader.applied)).find((found) => !found.ignored && counts(found.key));
 };
 
 /** The leader's newest entry. Later ones are new writes. */
 export const logEnd = async (lab) => (await lab.leading()).lastIndex;
 
-/** A step that puts a key, and stores the entry in `lab[name]`. `again` names an earlier put whose key must get another value. */
-export const put = (name, texts, { again } = {}) => ({
+/**
+ * A step that puts a key, and stores the entry in `lab[name]`. With `isShared`, later steps change that key, so only a key
+ * that the run has chosen counts. `again` names such an earlier put, whose key must get another value.
+ */
+export const put = (name, texts, { again, isShared } = {}) => ({
   needs: HEALTHY,
   title: again ? "Change the value" : "Write a key",
   ask: again ? "Change the value, then press Write." : "Press Write.",
@@ -59,15 +66,19 @@ export const put = (name, texts, { again } = {}) => ({
   },
   act: (lab) => {
     const time = new Date().toTimeString().slice(0, 8);
-    return client.put(again ? lab[again].key : `experiment/${name}`, `${name} at ${time}`);
+    return putOwn(lab, again ? SHARED : `experiment/${name}`, `${name} at ${time}`);
   },
   seen: async (lab, status) => {
-    const found = await putAfter(status, lab.from, lab[again]?.key);
+    const found = await putAfter(status, lab.from, (key) => (again ? key === lab[again].key : !isShared || isChosen(lab, key)));
     if (!found || (again && found.value === lab[again].value)) return;
     lab[name] = found;
+    if (isShared) shareKey(lab, found.key);
     return `Entry ${found.index} sets ${quoted(found.key)} to “${found.value}”.`;
   },
-  wait: (lab) => again && `${quoted(lab[again].key)} needs another value than “${lab[again].value}”.`,
+  wait: (lab) => {
+    if (again) return `${quoted(lab[again].key)} needs another value than “${lab[again].value}”.`;
+    return isShared && lab.keys?.greeting && `Use the new key ${quoted(lab.keys.greeting)}, because later steps change it.`;
+  },
 });
 
 /** The test ids of these settings, and of what leads to them. */
@@ -149,6 +160,7 @@ export const crashLeader = (name, texts, seen) => ({
     lab.since = await lastEvent();
     lab[name] = await lab.leader();
     lab.result = undefined;
+    await keyOf(lab, AFTER_CRASH);
   },
   act: async (lab) => hasEnded(await lab.status(), lab[name]) || tabraft.crash(lab[name].id),
   seen: async (lab, status) => {

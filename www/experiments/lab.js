@@ -10,7 +10,7 @@
 //   settings     settings that apply while it runs, as for `tabraft.configure`. Without `rules`, it must work with any
 //   labels       other names of the nodes, from node 1 on, to show beside their logs: ["", "(a)", "(b)"]
 //   destroys     true if the cluster can't be used afterwards: it then runs only in a cluster of its own
-//   replaces     true if it leaves the cluster with other members. The guide starts a built-in one in a cluster of its own
+//   replaces     true if it leaves the cluster with other members. A cluster of tabs must then be its own
 //   durable      true if the results of its steps outlast a restart of the nodes. After a reload, the page then doesn't
 //                repeat them. Steps may keep only JSON in `lab`
 //   real         true if it needs real tabs or their storage, which simulated clusters and rooms don't have
@@ -57,7 +57,8 @@
 //                  goesOn    true if the next step follows without a pause
 //                  terms     words of Raft that matter here, as in the page's list of terms: ["term", "majority"]
 //                  at        what the step refers to, to highlight it: test ids, separated by spaces ("put", "entry-5" or
-//                            "node-2 crash-2"), or a function of `lab` and `status` that returns them
+//                            "node-2 crash-2"), or a function of `lab` and `status` that returns them. If it is a string
+//                            with "put", the form gets an unused key
 //   outcome(lab) rows of { theory, seen, holds }: what should be true, what happened, and whether they agree.
 //                A row may have `figures` for scripts
 //   after(lab)   restores what the experiment changed, however it ended
@@ -89,7 +90,7 @@ export const isOverdue = async (beganMs, limitMs) => (isSimulated() ? (await clo
 export const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
 
 /** Has the map show a call as the client's last request, and returns the call. */
-const shown = (call, request) => {
+export const shown = (call, request) => {
   dispatchEvent(new CustomEvent("tabraftrequest", { detail: [call, request] }));
   return call;
 };
@@ -97,10 +98,8 @@ const shown = (call, request) => {
 /** Takes the last request off the map, because it belongs to what was done before this experiment. */
 export const forgetRequest = () => dispatchEvent(new CustomEvent("tabraftrequest", { detail: [] }));
 
-/** As in `tabraft`, for the requests that a step is about. The map shows these. */
+/** As in `tabraft`, for the reads that a step is about. The map shows these. writes.js has the writes. */
 export const client = {
-  /** @type {typeof tabraft.put} */
-  put: (key, value, options) => shown(tabraft.put(key, value, options), [key, String(value), options?.node, false]),
   /** @param {string} key @param {Tabraft.Read} [options] */
   get: (key, options) => shown(tabraft.get(key, options), [key, undefined, options?.node, options?.consistency === "stale"]),
 };
@@ -291,16 +290,7 @@ export class Lab {
 
   /** The code of the error that a call ends with, or "acknowledged" if it succeeds. */
   refusal(call) {
-    return call.then(() => "acknowledged", (error) => error.code ?? String(error));
-  }
-
-  /** Makes a write, and returns how many milliseconds it took. */
-  async writes(key, value = "1") {
-    const began = await clock();
-    // With the paper's rules, a write is sent only once.
-    const leader = (await tabraft.settings()).rules === "paper" ? await this.leading() : undefined;
-    await client.put(key, value, { timeoutMs: PATIENCE_MS, node: leader?.id });
-    return (await clock()) - began;
+    return call.then(() => "acknowledged", (error) => (error instanceof Astray ? Promise.reject(error) : (error.code ?? String(error))));
   }
 
   /** Waits until this much of the cluster's time has passed. */
@@ -426,12 +416,13 @@ export const restoreWithDisks = async (lab) => {
 };
 
 /** Why an experiment needs another kind of cluster, if it does. */
-export const mismatch = async ({ nodes: wanted, orMore, destroys, real, salvages, scripted, archive }, status) => {
+export const mismatch = async ({ nodes: wanted, orMore, destroys, replaces, real, salvages, scripted, archive }, status) => {
   if (scripted) return !isSimulated() && "This experiment needs a simulated cluster.";
   if (salvages && !hasTabs() && !isSimulated()) return "Devices can't read each other's disks.";
   if (real && !hasTabs()) return "This experiment needs real tabs.";
   if (archive && !(await tabraft.settings()).archive) return "This experiment needs a cluster with an archive.";
   if (destroys && !status.cluster.startsWith(OWN)) return "This experiment ruins its cluster.";
+  if (replaces && hasTabs() && !status.cluster.startsWith(OWN)) return "This experiment replaces members, so it needs a cluster of its own.";
   const { length } = membersOf(status);
   return (orMore ? length < wanted : length !== wanted) && `This experiment needs ${orMore ? "at least " : ""}${wanted} nodes, not ${length}.`;
 };

@@ -1,8 +1,9 @@
 // How a write goes through the log.
 
 import { list, logEnd, putAfter } from "./hands.js";
-import { client, membersOf, nodeOf, orBack, restore } from "./lab.js";
+import { membersOf, nodeOf, orBack, restore } from "./lab.js";
 import { HEALTHY } from "./needs.js";
+import { putOwn } from "./writes.js";
 
 /** How long all nodes may take to store a committed write. */
 const STEPS_MS = 3_000;
@@ -26,7 +27,7 @@ export const aWrite = {
       before: async (lab) => {
         lab.from = await logEnd(lab);
       },
-      act: () => client.put("experiment/way", "1"),
+      act: (lab) => putOwn(lab, "experiment/way", "1"),
       seen: async (lab, status) => {
         lab.index = (await putAfter(status, lab.from))?.index;
         return lab.index && `Your write is entry ${lab.index} of the log.`;

@@ -1,8 +1,9 @@
 // Members: how nodes join and leave, and what happens when a majority is lost.
 
 import { addVoter, ending, list, put } from "./hands.js";
-import { Astray, BeyondRepair, client, hasEnded, leaderOf, membersOf, nodeOf, restore } from "./lab.js";
+import { Astray, BeyondRepair, hasEnded, leaderOf, membersOf, nodeOf, restore } from "./lab.js";
 import { HEALTHY, aLeader, memberIds, working } from "./needs.js";
+import { keyOf, putOwn } from "./writes.js";
 
 const keys = (count) => (count === 1 ? "1 key" : `${count.toLocaleString("en")} keys`);
 
@@ -177,7 +178,9 @@ export const lostQuorum = {
       ask: "Under Data, enter a new key, then press Write.",
       at: "key put",
       why: "The file is older than this write.",
-      act: () => client.put(`experiment/later-${Date.now()}`, "1"),
+      // A later step writes this key without a majority.
+      before: (lab) => keyOf(lab, "experiment/alone"),
+      act: (lab) => putOwn(lab, "experiment/later", "1"),
       seen: (lab, status) => {
         lab.ended = leaderOf(status);
         if (lab.ended.keys < lab.saved.keys) throw new Astray("A key of the file was deleted.", 1);
@@ -222,7 +225,7 @@ export const lostQuorum = {
         lab.back = lab.lost.map((id) => nodeOf(status, id));
         if (!lab.back.every(({ state }) => state === "running" || state === "failed")) return;
         lab.left = nodeOf(status, lab.left.id);
-        lab.write = await lab.refusal(client.put("experiment/alone", "1", { timeoutMs: 1_500 }));
+        lab.write = await lab.refusal(putOwn(lab, "experiment/alone", "1", { timeoutMs: 1_500 }));
         const now = await lab.status();
         if (hasEnded(now, lab.left)) return;
         lab.commit = nodeOf(now, lab.left.id).commit;

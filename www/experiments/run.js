@@ -3,9 +3,10 @@
 import { Moved, noteDurably } from "./changes.js";
 import { CLEAR_LINKS, Conditions } from "./conditions.js";
 import { hideInside, showInside } from "./inside.js";
-import { Astray, EVERY_MS, Lab, forgetRequest, isSetback, isSimulated, noticeOf, obstacle, play, retryOnTimeout, sleep, valueOf } from "./lab.js";
+import { Astray, EVERY_MS, Lab, OWN, forgetRequest, isSetback, isSimulated, leaderOf, noticeOf, obstacle, play, retryOnTimeout, sleep, valueOf } from "./lab.js";
 import { Attempt } from "./step.js";
 import { save } from "./stored.js";
+import { deleteOwn, timeWrite } from "./writes.js";
 
 /** @typedef {import("./changes.js").Turn} Turn */
 /** @typedef {{ id: string, steps: number, progress?: NonNullable<Turn["taken"]>["progress"], data?: object }} Saved */
@@ -31,6 +32,21 @@ const prepare = async (experiment, lab) => {
   await noteDurably(String(experiment.title));
 };
 
+/** The lab that steps get. */
+class WritingLab extends Lab {
+  /** @param {string} name @param {Tabraft.Value} [value] */
+  writes(name, value) {
+    return timeWrite(this, name, value);
+  }
+}
+
+/** Deletes the page's keys from a visitor's cluster. If that fails, they stay until the next experiment ends. @param {Tabraft.Lab} lab */
+const cleanUp = async (lab) => {
+  const status = await lab.status();
+  if (isSimulated() || status.cluster.startsWith(OWN) || !leaderOf(status)) return;
+  await deleteOwn(lab).catch((error) => console.warn(`tabraft: an experiment's keys could not be deleted: ${error.message}`));
+};
+
 /** What the steps keep in a lab. @param {object} lab */
 const dataOf = (lab) => Object.fromEntries(Object.entries(lab).filter(([name]) => !["settings", "leaders"].includes(name)));
 
@@ -41,7 +57,7 @@ const dataOf = (lab) => Object.fromEntries(Object.entries(lab).filter(([name]) =
  */
 const labOf = ({ id, title }, signal, turn, progressOf, conditions) => {
   let kept = "";
-  const lab = new Lab(signal, () => {
+  const lab = new WritingLab(signal, () => {
     const leaders = [...lab.leaders].map(([term, ids]) => [term, [...ids]]);
     const progress = progressOf() && { ...progressOf(), id, data: dataOf(lab), leaders };
     // Each change of the note wakes the other tabs.
@@ -138,6 +154,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
     lab.goOn();
     await retryOnTimeout(lab, () => conditions.release());
     await experiment.after?.(lab);
+    await cleanUp(lab);
     await noteDurably();
     turn.note();
   };

@@ -42,7 +42,7 @@ const writeAlone = {
     showInside(id);
     lab.since = await lastEvent();
     await arrange(lab, () => tabraft.partition(members(status).map((node) => [node.id])));
-    lab.codes = await Promise.all(writes.map(({ key, value }) => lab.refusal(putOwn(key, value, { node: id, timeoutMs: 300 }))));
+    lab.codes = await Promise.all(writes.map(({ value }) => lab.refusal(putOwn(lab, `e${value}`, value, { node: id, timeoutMs: 300 }))));
     const { lastIndex, commit } = nodeOf(await lab.status(), id);
     const puts = await putsOf(id, commit, lastIndex);
     if (!writes.every(({ key }) => puts.some((put) => put.key === key))) throw new Astray(`Node ${id} did not store both writes.`);

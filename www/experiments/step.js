@@ -2,6 +2,7 @@
 
 import { Astray, EVERY_MS, PATIENCE_MS, clock, guards, isOverdue, isSetback, noticeOf, sleep, valueOf } from "./lab.js";
 import { HEALTHY, firstLack, fits, memberIds, sameRun, settingsAre } from "./needs.js";
+import { offerKey } from "./writes.js";
 
 /** How often a repair may fail before the page gives up. */
 const REPAIRS_MAX = 4;
@@ -26,7 +27,7 @@ export class Attempt {
   #number;
   #told = "";
   #isLacking = true;
-  /** Until `before` has noted the cluster's state, the step would miss an action. So the guide must not ask for one yet. */
+  /** Until `before` has noted the cluster's state and the form has its key, the step would miss an action. So the guide must not ask for one yet. */
   #isPreparing;
 
   /** @param {Run} run @param {number} number */
@@ -34,7 +35,7 @@ export class Attempt {
     this.#run = run;
     this.#number = number;
     this.#step = run.experiment.steps[number];
-    this.#isPreparing = Boolean(this.#step.ask) && !run.how.byItself && !run.progress.hasBegun;
+    this.#isPreparing = Boolean(this.#step.ask) && !run.how.byItself;
   }
 
   /** Returns what was seen. Throws `Astray` if this step or an earlier one must be taken again. */
@@ -52,6 +53,7 @@ export class Attempt {
       const status = await this.#meetNeeds();
       if (step.needs) lab.memberIds ??= memberIds(status);
       if (!progress.hasBegun) await step.before?.(lab);
+      if (!how.byItself && typeof step.at === "string" && step.at.split(" ").includes("put")) await offerKey(lab);
       progress.hasBegun = true;
       await lab.keep();
       this.#isPreparing = false;

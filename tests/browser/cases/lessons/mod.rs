@@ -9,6 +9,7 @@ pub mod paper;
 pub mod puzzles;
 pub mod quick_visitor;
 pub mod story;
+pub mod visitor_data;
 pub mod wrong_steps;
 
 use tabraft_browser_tests::entry;
@@ -21,6 +22,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, guided::map_shows_the_requests_of_an_experiment),
     entry!(CHROMIUM, guided::an_experiment_begins_without_a_request),
     entry!(CHROMIUM, guided::learn),
+    entry!(CHROMIUM, visitor_data::visitor_data_is_kept).waiting(),
     entry!(CHROMIUM, quick_visitor::quick_visitor_begins_the_tour).quick(),
     entry!(CHROMIUM, quick_visitor::quick_visitor_takes_lessons),
     entry!(CHROMIUM, course::whole_course).quick(),

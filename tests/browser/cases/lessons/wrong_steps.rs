@@ -68,8 +68,10 @@ async fn crashed_and_healed(tab: &Tab) -> Result<()> {
     cut_off(tab, tab.status().await?.leader).await?;
     done(tab, 1).await?;
     help_with(tab, 2..3).await?;
+    // The lesson has offered an unused key.
+    let key: String = tab.property("key", "value").await?;
     let deleted: u64 = tab
-        .query("return (await tabraft.delete('greeting')).index")
+        .eval("return (await tabraft.delete(args)).index", json!(key))
         .await?;
     tab.press("next-it").await?;
     done(tab, 3).await?;
