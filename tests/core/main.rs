@@ -26,7 +26,6 @@ mod raftexample;
 mod reads;
 mod relapses;
 mod released;
-mod released_items;
 mod replay;
 mod room;
 mod steer;

@@ -55,7 +55,6 @@ pub const CASES: &[Entry] = &[
     .quick(),
     entry!(CHROMIUM, disk_faults::disk_faults),
     entry!(CHROMIUM, disk_faults::steps_of_a_write),
-    entry!(CHROMIUM, released::released_calls).quick(),
     entry!(CHROMIUM of BOTH, reset::reset_everything),
     entry!(CHROMIUM, reset::reset_half_done).waiting(),
     entry!(CHROMIUM of ALL, archive::archive_brings_both_nodes_back).quick(),

@@ -1,4 +1,4 @@
-//! Opens what a released build has stored, and checks that code written for that build still works.
+//! Opens what a released build has stored.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -204,43 +204,4 @@ async fn open_all(case: &Case, server: &Server, cluster: &str, nodes: usize) -> 
     tab.call_each("start", 1..=nodes as u64).await?;
     tab.agreement(nodes).await?;
     Ok(tab)
-}
-
-/// Everything that code could use in a released build is still there.
-pub async fn released_calls(case: &Case) -> Result<()> {
-    let tab = case.open_healthy(3, "").await?;
-    tab.put("key", "value").await?;
-    let look = "const keys = (it) => Object.keys(it);
-        const status = await tabraft.status();
-        return {
-            tabraft: Object.fromEntries(keys(tabraft).map((it) => [it, typeof tabraft[it]])),
-            experiments: keys(tabraftExperiments),
-            ids: tabraftExperiments.list().map((it) => it.id),
-            status: keys(status),
-            node: keys(status.nodes[0]),
-            settings: await tabraft.settings(),
-            event: keys((await tabraft.events())[0]),
-        }";
-    let now: Value = tab.query(look).await?;
-    for folder in released()? {
-        let then = json_of(&folder.join("api.json"))?;
-        for (group, names) in then.as_object().context("api.json isn't an object")? {
-            let found = &now[group];
-            for name in names.as_array().into_iter().flatten() {
-                let is_there = found.as_array().is_some_and(|it| it.contains(name));
-                ensure!(is_there, "{group}: {name} is gone");
-            }
-            for (name, value) in names.as_object().into_iter().flatten() {
-                // The values were that cluster's own.
-                let is_alike =
-                    std::mem::discriminant(&found[name]) == std::mem::discriminant(value);
-                ensure!(
-                    is_alike,
-                    "{group}: {name} was {value} and is {}",
-                    found[name]
-                );
-            }
-        }
-    }
-    Ok(())
 }

@@ -1,3 +1,0 @@
-// Made by ../list_items.rs.
-{
-}
