@@ -121,7 +121,8 @@ pub fn publish(path: &Path) -> Result<()> {
     // The first table has the date and the machine. Another one only has them if it is from another run.
     let tables = tables(&all);
     let has_main_table = tables.iter().any(|it| it.mark == "figures");
-    for table in tables {
+    // The manual leaves out the table of other comparisons.
+    for table in tables.into_iter().filter(|it| it.mark != "comparisons") {
         let text = if has_main_table && table.mark != "figures" {
             table.markdown
         } else {

@@ -42,7 +42,7 @@ pub async fn manual_fits_a_phone(case: &Case) -> Result<()> {
     ensure!(width <= 320, "it is {width} px wide");
     for (name, screen) in [
         ("index", Screen::new(390, 664, true)),
-        ("designs", Screen::new(1280, 800, false)),
+        ("raft-rs", Screen::new(1280, 800, false)),
     ] {
         tab.navigate(&case.server.page(&format!("manual/{name}.html")))
             .await?;
