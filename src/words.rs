@@ -33,6 +33,7 @@ pub fn ask(ask: &Ask) -> String {
         Ask::Write { seq, op, .. } => format!("write {seq}: {}", operation(op)),
         Ask::Get { key, read } => format!("{read:?} read of ").to_lowercase() + key,
         Ask::Scan { prefix, .. } => format!("scan of {prefix}"),
+        Ask::Page { query, .. } => format!("scan of {}", query.prefix),
         Ask::Status => "status".to_owned(),
         Ask::ChangeMembership(changes) => member_changes(changes),
     }
@@ -43,10 +44,10 @@ pub fn answer(answer: &Answer) -> String {
         Answer::Applied(applied) => result(applied),
         Answer::Value(Some(value)) => format!("value {}", text(value)),
         Answer::Value(None) => "no such key".to_owned(),
-        Answer::Pairs(pairs) => {
-            let pairs: Vec<_> = pairs
-                .iter()
-                .map(|(k, v)| format!("{k}={}", text(v)))
+        Answer::Page(page) => {
+            let rows = page.rows.iter();
+            let pairs: Vec<_> = rows
+                .map(|row| format!("{}={}", text(&row.key), text(&row.value)))
                 .collect();
             format!("pairs {}", pairs.join(" "))
         }

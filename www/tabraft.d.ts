@@ -17,8 +17,11 @@ declare namespace Tabraft {
     delete(key: string, options?: Call): Promise<Written & { existed: boolean }>;
     /** Writes `value` if the key has the value `expected`; `null` means that the key must not exist. */
     cas(key: string, expected: Value | null, value: Value, options?: Call): Promise<Written & { swapped: boolean }>;
-    /** The pairs under a prefix, sorted by key. Without a prefix: all pairs. `limit` is 1,000 by default, and at most 100,000. */
-    scan(prefix?: string, options?: Read & { limit?: number }): Promise<[Value, Value][]>;
+    /**
+     * All pairs under a prefix, sorted by key, in one read. Fails with `ANSWER_TOO_LARGE` if they don't fit into one answer. To read them in parts,
+     * pass a `limit` of at most 100,000, and the last key of the previous part as `after`. A part with fewer pairs than `limit` is the last one.
+     */
+    scan(prefix?: string, options?: Read & { limit?: number; after?: Value }): Promise<[Value, Value][]>;
     /** Calls `changed` when data may have changed; several changes may share a call. The result ends the watch. */
     watch(changed: () => void): Promise<() => void>;
     /** ° Counts this tab's requests, such as those that await an answer (`underWay`) and those that were sent again (`repeated`). */

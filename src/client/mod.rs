@@ -373,11 +373,11 @@ impl Operation {
     fn kind(&self) -> RequestKind {
         match self {
             Self::Write(_) => RequestKind::Write,
-            Self::Other(Ask::Get { read, .. } | Ask::Scan { read, .. }) => match read {
-                Read::Linearizable => RequestKind::LinearizableRead,
-                Read::Stale => RequestKind::StaleRead,
+            Self::Other(ask) => match ask.read() {
+                Some(Read::Linearizable) => RequestKind::LinearizableRead,
+                Some(Read::Stale) => RequestKind::StaleRead,
+                None => RequestKind::Control,
             },
-            Self::Other(_) => RequestKind::Control,
         }
     }
 }

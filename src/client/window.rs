@@ -67,6 +67,7 @@ pub(super) fn request_bytes(ask: &Ask) -> usize {
     match ask {
         Ask::Write { op, .. } => op_bytes(op),
         Ask::Get { key, .. } | Ask::Scan { prefix: key, .. } => key.len(),
+        Ask::Page { query, .. } => query.prefix.len() + query.after.len(),
         _ => 64,
     }
 }

@@ -3,6 +3,7 @@
 //!
 //! - [`command`]: the commands in log entries, and their results
 //! - [`store`]: the pairs, their digest, and how commands are applied
+//! - [`page`]: reads the pairs with a prefix, a bounded part at a time
 //! - [`session`]: the session table (Raft thesis, section 6.3)
 //! - [`tally`]: a summary of pairs, to compare two clusters
 //!
@@ -12,6 +13,7 @@
 pub mod command;
 mod last_written;
 mod no_effect;
+pub mod page;
 pub mod session;
 pub mod store;
 pub mod tally;

@@ -170,12 +170,17 @@ impl Store {
 
     /// Returns up to `limit` pairs whose keys begin with `prefix`, in key order.
     pub fn scan(&self, prefix: &str, limit: usize) -> Vec<(String, Bytes)> {
-        self.pairs
-            .range::<str, _>((Bound::Included(prefix), Bound::Unbounded))
+        self.pairs_from(prefix)
             .take_while(|(key, _)| key.starts_with(prefix))
             .take(limit)
             .map(|(key, value)| (key.clone(), value.clone()))
             .collect()
+    }
+
+    /// The pairs from the key `start` on, in key order.
+    pub fn pairs_from(&self, start: &str) -> impl Iterator<Item = (&String, &Bytes)> + use<'_> {
+        self.pairs
+            .range::<str, _>((Bound::Included(start), Bound::Unbounded))
     }
 
     /// All pairs. The last few that were written since the store was restored come first, newest

@@ -11,9 +11,9 @@ use super::reads::READS_MAX;
 use super::{ELECTION_TICKS, Node, capacity};
 use crate::edition::{self, Change};
 use crate::kv::command::check_key;
+use crate::kv::page::{Query, Values};
 use crate::kv::{Applied, Command, Outcome, Refusal};
 use crate::planted::{self, Bug, Rule};
-pub use crate::wire::SCAN_MAX;
 use crate::wire::{
     Address, Answer, Ask, Body, ClientId, MemberChange, RaftMessage, Read, Reply, Request,
 };
@@ -123,9 +123,7 @@ impl Node {
     pub fn look_up(&self, ask: &Ask) -> Option<Answer> {
         match ask {
             Ask::Status => Some(Answer::Status(Box::new(self.report()))),
-            Ask::Get { read, .. } | Ask::Scan { read, .. } if *read == Read::Stale => {
-                Some(self.read(ask))
-            }
+            _ if ask.read() == Some(Read::Stale) => Some(self.read(ask)),
             _ => None,
         }
     }
@@ -134,9 +132,9 @@ impl Node {
         match ask {
             Ask::Get { key, .. } => Answer::Value(self.store.get(key).cloned()),
             Ask::Scan { prefix, limit, .. } => {
-                let limit = (*limit).min(SCAN_MAX) as usize;
-                Answer::Pairs(self.store.scan(prefix, limit))
+                Answer::Page(Query::new(prefix, *limit, Values::Whole).read(&self.store))
             }
+            Ask::Page { query, .. } => Answer::Page(query.read(&self.store)),
             _ => Answer::Refused(Refusal::Malformed),
         }
     }
@@ -417,10 +415,7 @@ impl Node {
 fn answer_bytes(answer: &Answer) -> usize {
     match answer {
         Answer::Value(Some(value)) => value.len(),
-        Answer::Pairs(pairs) => pairs
-            .iter()
-            .map(|(key, value)| key.len() + value.len())
-            .sum(),
+        Answer::Page(page) => page.bytes(),
         _ => 0,
     }
 }

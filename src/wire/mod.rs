@@ -21,6 +21,7 @@ pub use self::quorum::Quorum;
 pub use self::raft::{EntryKind, LogEntry, Membership, RaftKind, RaftMessage, SnapshotMessage};
 pub use self::report::{Dropped, Progress, REPORT_TERMS_MAX, Report, Role};
 use crate::frame::{self, FrameError, Kind};
+use crate::kv::page::{Page, Query};
 use crate::kv::{Applied, Op, Refusal};
 
 /// A node's id within its cluster. Never 0.
@@ -131,6 +132,7 @@ pub enum Ask {
         key: String,
         read: Read,
     },
+    /// Short for an [`Ask::Page`] with the first whole pairs. Saved simulations contain this request, so its fields can't change.
     Scan {
         prefix: String,
         /// Maximum number of pairs to return. Values above [`SCAN_MAX`] are lowered to it.
@@ -140,6 +142,25 @@ pub enum Ask {
     Status,
     /// Uses joint consensus if there is more than one change.
     ChangeMembership(Vec<MemberChange>),
+    /// Reads a part of the pairs with a prefix, all from one state of the store.
+    Page {
+        query: Query,
+        read: Read,
+    },
+}
+
+impl Ask {
+    /// How up to date the answer must be, if this reads keys.
+    pub fn read(&self) -> Option<Read> {
+        match self {
+            Self::Get { read, .. } | Self::Scan { read, .. } | Self::Page { read, .. } => {
+                Some(*read)
+            }
+            Self::OpenSession | Self::Write { .. } | Self::Status | Self::ChangeMembership(_) => {
+                None
+            }
+        }
+    }
 }
 
 /// How up to date a read must be.
@@ -173,7 +194,8 @@ pub enum Answer {
     Applied(Applied),
     /// The value of the key that was read, if it exists.
     Value(Option<Bytes>),
-    Pairs(Vec<(String, Bytes)>),
+    /// Answers [`Ask::Page`] and [`Ask::Scan`].
+    Page(Page),
     Status(Box<Report>),
     /// Not done here, and it may never be. Ask again, and ask the leader if the reply names one. A
     /// write must be retried with the same sequence number.

@@ -398,7 +398,9 @@ fn pairs_of_a_scan() {
         host.acknowledge();
     }
     let answers = host.request(vec![scan(Read::Stale)]);
-    assert!(matches!(&answers[..], [Answer::Pairs(pairs)] if pairs.len() == 100_000));
+    assert!(
+        matches!(&answers[..], [Answer::Page(page)] if page.rows.len() == 100_000 && page.has_more)
+    );
 }
 
 #[test]

@@ -4,6 +4,7 @@ use bytes::Bytes;
 use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
+use tabraft::kv::page::{Query, Values};
 use tabraft::kv::{Command, Op, Store};
 use tabraft::wal::Snapshot;
 use tabraft::wire::{
@@ -317,6 +318,13 @@ fn ask() -> impl Strategy<Value = Ask> {
         write,
         changes().prop_map(Ask::ChangeMembership),
         (key(), read.clone()).prop_map(|(key, read)| Ask::Get { key, read }),
+        (key(), vec(any::<u8>(), 0..3), any::<u32>(), read.clone()).prop_map(
+            |(prefix, after, limit, read)| {
+                let mut query = Query::new(&prefix, limit, Values::HashedPreviews);
+                query.after = after.into();
+                Ask::Page { query, read }
+            }
+        ),
         (key(), any::<u32>(), read).prop_map(|(prefix, limit, read)| Ask::Scan {
             prefix,
             limit,

@@ -120,7 +120,8 @@ fn too_large(is_write: bool) -> ApiError {
                         is 1.5 MiB unless --max-request-bytes says otherwise.";
         return ApiError::new(Code::ValueTooLarge, sentence);
     }
-    let sentence = "The answer is too large. Ask for fewer pairs at a time.";
+    let sentence = "The answer is too large. Scan fewer pairs at a time with the option limit, and continue \
+                    after the last key with the option after.";
     ApiError::new(Code::AnswerTooLarge, sentence)
 }
 

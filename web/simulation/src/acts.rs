@@ -213,9 +213,5 @@ impl Stage {
 
 /// Whether a node can answer this from its own state.
 fn only_looks(ask: &Ask) -> bool {
-    match ask {
-        Ask::Status => true,
-        Ask::Get { read, .. } | Ask::Scan { read, .. } => *read == Read::Stale,
-        _ => false,
-    }
+    *ask == Ask::Status || ask.read() == Some(Read::Stale)
 }

@@ -278,7 +278,7 @@ fn request(request: &Request) -> String {
         } => format!("“Delete {key}”"),
         Ask::Write { op, .. } => format!("“Write {}”", op.key()),
         Ask::Get { key, .. } => format!("“Read {key}”"),
-        Ask::Scan { .. } => "“Read the keys”".to_owned(),
+        Ask::Scan { .. } | Ask::Page { .. } => "“Read the keys”".to_owned(),
         Ask::Status => "“How are you?”".to_owned(),
         Ask::ChangeMembership(_) => "“Change the members”".to_owned(),
     }
@@ -289,7 +289,7 @@ fn reply(reply: &Reply) -> String {
         Answer::Applied(applied) => format!("“Done, as entry {}”", applied.index),
         Answer::Retry => "“Try again”".to_owned(),
         Answer::Refused(_) => "“No”".to_owned(),
-        Answer::Value(_) | Answer::Pairs(_) | Answer::Status(_) => "an answer".to_owned(),
+        Answer::Value(_) | Answer::Page(_) | Answer::Status(_) => "an answer".to_owned(),
     }
 }
 

@@ -5,6 +5,7 @@ pub mod concurrent_calls;
 pub mod first_steps;
 pub mod foreign_messages;
 pub mod linearizability;
+pub mod scans;
 pub mod types;
 
 use tabraft_browser_tests::entry;
@@ -18,6 +19,9 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, foreign_messages::foreign_messages),
     entry!(CHROMIUM, foreign_messages::a_tab_of_another_build_is_named),
     entry!(CHROMIUM, linearizability::keys_of_others),
+    entry!(CHROMIUM, scans::scans_of_tabs).quick(),
+    entry!(CHROMIUM, scans::scans_of_a_simulation),
+    entry!(CHROMIUM, scans::scans_of_etcd),
     entry!(CHROMIUM, types::types_of_scripts).quick(),
     entry!(CHROMIUM, concurrent_calls::everybody_hears),
     entry!(CHROMIUM, concurrent_calls::changes_from_two_tabs),

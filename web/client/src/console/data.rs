@@ -3,8 +3,10 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
+use bytes::Bytes;
 use js_sys::{Array, Reflect};
 use serde::Serialize;
+use tabraft::wire::SCAN_MAX;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
 
@@ -13,9 +15,6 @@ use super::results::{done, effect, number, placed, plain, raw, settings, shown, 
 use super::{Api, Outcome};
 use crate::kinds::facts::{NodeFacts, Value};
 use model::{ApiError, Event, Recovery};
-
-/// How many pairs a scan returns by default.
-const SCAN_LIMIT: u32 = 1_000;
 
 const EVENTS: Options = Options {
     decisive: &["index", "since"],
@@ -76,10 +75,14 @@ pub fn install(api: &Api) {
             none if none.is_undefined() => String::new(),
             _ => args.text(0, "prefix")?,
         };
-        let limit = args.whole(1, "limit", 1.0, 100_000.0)?;
-        let limit = limit.map_or(SCAN_LIMIT, |limit| limit as u32);
+        let limit = args.whole(1, "limit", 1.0, SCAN_MAX.into())?;
+        let limit = limit.map(|limit| limit as u32);
+        let after = match args.option(1, "after")? {
+            none if none.is_undefined() => Bytes::new(),
+            key => Arguments(Array::of1(&key), args.1).bytes(0, "after")?,
+        };
         let (call, shown) = (args.call(1, &SCAN)?, shape(&args, 1)?);
-        let pairs = me.data.scan(&prefix, limit, call).await?;
+        let pairs = me.data.scan_after(&prefix, after, limit, call).await?;
         let rows = pairs.iter().map(|(key, value)| {
             let row = Array::of2(&shown(key), &shown(value));
             JsValue::from(row)

@@ -7,13 +7,18 @@ use bytes::Bytes;
 use tabraft::check::linear::Position;
 use tabraft::client::Operation;
 use tabraft::kv::Op;
+use tabraft::kv::page::{Page, Query};
 use tabraft::wire::{Answer, Ask, Read};
 
 use super::peers::Peers;
-use crate::data::store::{Pair, Store, StoreFuture, Watch};
+use crate::data::store::{Store, StoreFuture, Watch};
+use crate::kinds::room;
 use crate::state::updates::Subscriber;
 use model::outcome::search::has_effect;
 use model::{ApiError, CallOptions, Consistency, Update, Written};
+
+/// A room carries no message above 8 MiB, and the message has headers too.
+const ROOM_PAGE_BYTES_MAX: u32 = (8 << 20) - (4 << 10);
 
 pub struct NodeStore(pub &'static Peers);
 
@@ -61,22 +66,16 @@ impl Store for NodeStore {
         )
     }
 
-    fn scan(&self, prefix: &str, limit: u32, options: CallOptions) -> StoreFuture<Vec<Pair>> {
-        let (prefix, read) = (prefix.into(), read(options));
+    fn page(&self, mut query: Query, options: CallOptions) -> StoreFuture<Page> {
+        if room::server::room().is_some() {
+            query.bytes_max = ROOM_PAGE_BYTES_MAX;
+        }
+        let read = read(options);
         self.call(
-            Operation::Other(Ask::Scan {
-                prefix,
-                limit,
-                read,
-            }),
+            Operation::Other(Ask::Page { query, read }),
             options,
             |answer| match answer {
-                Answer::Pairs(pairs) => Some(
-                    pairs
-                        .into_iter()
-                        .map(|(key, value)| (key.into(), value))
-                        .collect(),
-                ),
+                Answer::Page(page) => Some(page),
                 _ => None,
             },
         )

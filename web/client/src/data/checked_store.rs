@@ -6,9 +6,10 @@ use bytes::Bytes;
 use tabraft::check::linear::{self, Position, Return};
 use tabraft::kv::Op;
 use tabraft::kv::command::check_key;
+use tabraft::kv::page::{Page, Query};
 
 use super::checker::Checker;
-use super::store::{Pair, Store, StoreFuture, Watch};
+use super::store::{Store, StoreFuture, Watch};
 use browser::clock::ticking_ms;
 use model::{CallOptions, Consistency, Written};
 
@@ -90,8 +91,8 @@ impl Store for CheckedStore {
         })
     }
 
-    fn scan(&self, prefix: &str, limit: u32, options: CallOptions) -> StoreFuture<Vec<Pair>> {
-        self.timed(false, self.store.scan(prefix, limit, options))
+    fn page(&self, query: Query, options: CallOptions) -> StoreFuture<Page> {
+        self.timed(false, self.store.page(query, options))
     }
 
     fn watch(&self, changed: Rc<dyn Fn()>) -> Watch {

@@ -14,6 +14,8 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 use gloo_timers::callback::Interval;
+use tabraft::kv::page::{Page, Query, Values};
+use tabraft::wire::SCAN_MAX;
 use wasm_bindgen_futures::spawn_local;
 
 use self::checked_store::CheckedStore;
@@ -21,7 +23,7 @@ use self::checker::Checker;
 use self::store::{Pair, Store, Watch};
 use crate::keeping;
 use crate::state::PageState;
-use model::{ApiError, CallOptions, Update, Written};
+use model::{ApiError, CallOptions, Code, Update, Written};
 
 /// How often to check new operations, in milliseconds.
 const CHECK_EVERY_MS: u32 = 2_000;
@@ -130,13 +132,48 @@ impl Data {
         self.store().await?.get(key, options).await
     }
 
+    pub async fn page(&self, query: Query, options: CallOptions) -> Result<Page, ApiError> {
+        self.store().await?.page(query, options).await
+    }
+
+    /// Returns the first `limit` pairs whose keys begin with `prefix`. Fails like [`Self::scan_after`].
     pub async fn scan(
         &self,
         prefix: &str,
         limit: u32,
         options: CallOptions,
     ) -> Result<Vec<Pair>, ApiError> {
-        self.store().await?.scan(prefix, limit, options).await
+        self.scan_after(prefix, Bytes::new(), Some(limit), options)
+            .await
+    }
+
+    /// Returns the pairs whose keys begin with `prefix` and follow `after`: the first `limit` of them, or all. This is one read.
+    ///
+    /// # Errors
+    /// `ANSWER_TOO_LARGE` if they don't fit into one answer, so a result with fewer than `limit` pairs has all of them.
+    pub async fn scan_after(
+        &self,
+        prefix: &str,
+        after: Bytes,
+        limit: Option<u32>,
+        options: CallOptions,
+    ) -> Result<Vec<Pair>, ApiError> {
+        let mut query = Query::new(prefix, limit.unwrap_or(SCAN_MAX), Values::Whole);
+        query.after = after;
+        let page = self.page(query, options).await?;
+        let count = page.rows.len() as u32;
+        if page.has_more && limit != Some(count) {
+            let sentence = format!(
+                "Only the first {count} of these pairs fit into one answer. Scan them in parts: pass the option limit, and \
+                 continue after the last key with the option after."
+            );
+            return Err(ApiError::new(Code::AnswerTooLarge, sentence));
+        }
+        Ok(page
+            .rows
+            .into_iter()
+            .map(|row| (row.key, row.value))
+            .collect())
     }
 
     /// Calls `changed` when the data may have changed, until the watch is dropped. Fails with

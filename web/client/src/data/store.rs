@@ -9,6 +9,7 @@ use std::rc::Rc;
 use bytes::Bytes;
 use tabraft::check::linear::Position;
 use tabraft::kv::Op;
+use tabraft::kv::page::{Page, Query};
 
 use model::{ApiError, CallOptions, Written};
 
@@ -29,8 +30,8 @@ pub trait Store {
 
     fn get(&self, key: &str, options: CallOptions) -> StoreFuture<Option<Bytes>>;
 
-    /// Up to `limit` pairs whose keys start with `prefix`, sorted by key.
-    fn scan(&self, prefix: &str, limit: u32, options: CallOptions) -> StoreFuture<Vec<Pair>>;
+    /// Reads a page of pairs, all from one state of the cluster.
+    fn page(&self, query: Query, options: CallOptions) -> StoreFuture<Page>;
 
     /// Calls `changed` soon after the data may have changed, until the watch is dropped. Several
     /// changes in quick succession may share a call.

@@ -7,18 +7,19 @@ use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
 
 use bytes::Bytes;
-use etcd::{Etcd, Keys, Member};
+use etcd::{Etcd, Member};
 use futures_util::future::ready;
 use tabraft::check::journal::hash;
 use tabraft::check::linear::Position;
 use tabraft::kv::Op;
+use tabraft::kv::page::{Page, Query};
 
 use super::facts::{Fact, NodeFacts, Value};
 use super::{ClusterKind, KindFuture};
 use crate::control::Control;
 use crate::data::Data;
 use crate::data::checker::Checker;
-use crate::data::store::{Pair, Store, StoreFuture, Watch};
+use crate::data::store::{Store, StoreFuture, Watch};
 use crate::page::address;
 use crate::state::PageState;
 use crate::state::capabilities::{Capabilities, Words};
@@ -201,9 +202,9 @@ impl Store for Etcd {
         Box::pin(async move { etcd.read(key, options).await })
     }
 
-    fn scan(&self, prefix: &str, limit: u32, options: CallOptions) -> StoreFuture<Vec<Pair>> {
-        let (etcd, keys) = (self.clone(), Keys::under(prefix.as_bytes()));
-        Box::pin(async move { Ok(etcd.range(&keys, limit, None, options).await?.pairs) })
+    fn page(&self, query: Query, options: CallOptions) -> StoreFuture<Page> {
+        let etcd = self.clone();
+        Box::pin(async move { etcd.read_page(&query, options).await })
     }
 
     fn check_watch(&self) -> StoreFuture<()> {

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use futures_channel::oneshot;
 use futures_util::future::try_join_all;
 use gloo_timers::future::TimeoutFuture;
+use tabraft::kv::page::{Query, Values};
 use wasm_bindgen_futures::spawn_local;
 
 use super::perform;
@@ -135,8 +136,9 @@ impl LoadGenerator {
         let options = CallOptions::default();
         for prefix in [BENCH, LOAD] {
             loop {
-                let pairs = self.data.scan(prefix, DELETES_AT_ONCE, options).await?;
-                let keys = pairs.iter().filter_map(|(key, _)| str::from_utf8(key).ok());
+                let query = Query::new(prefix, DELETES_AT_ONCE, Values::Previews);
+                let rows = self.data.page(query, options).await?.rows;
+                let keys = rows.iter().filter_map(|row| str::from_utf8(&row.key).ok());
                 if try_join_all(keys.map(|key| self.data.delete(key, options)))
                     .await?
                     .is_empty()

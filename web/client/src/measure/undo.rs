@@ -2,6 +2,7 @@
 
 use futures_util::future::try_join_all;
 use gloo_timers::future::TimeoutFuture;
+use tabraft::kv::page::{Query, Values};
 use tabraft::wire::SCAN_MAX;
 
 use crate::control::Control;
@@ -143,16 +144,16 @@ pub async fn delete_keys(
     // Writes that still wait after a stop come before this one, so the scan sees them.
     data.delete(prefix, options).await?;
     loop {
-        let pairs = data.scan(prefix, SCAN_MAX, options).await?;
-        if pairs.is_empty() {
+        let query = Query::new(prefix, SCAN_MAX, Values::Previews);
+        let rows = data.page(query, options).await?.rows;
+        if rows.is_empty() {
             return Ok(());
         }
-        for pairs in pairs.chunks(at_once) {
-            try_join_all(
-                pairs.iter().map(async |(key, _)| {
-                    data.delete(&String::from_utf8_lossy(key), options).await
-                }),
-            )
+        for rows in rows.chunks(at_once) {
+            try_join_all(rows.iter().map(async |row| {
+                data.delete(&String::from_utf8_lossy(&row.key), options)
+                    .await
+            }))
             .await?;
         }
     }

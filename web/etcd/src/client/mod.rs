@@ -2,13 +2,14 @@
 //!
 //! - [`fetch`]: one request to one endpoint; [`request`]: asking until one answers
 //! - [`queue`]: the requests that wait for a free endpoint
-//! - [`kv`]: reads and writes; [`watch`]: notices changes
+//! - [`kv`]: reads and writes; [`pages`]: scans; [`watch`]: notices changes
 //! - [`login`]: names, passwords and tokens, if authentication is on
 //! - [`polling`]: asks all endpoints for their status regularly
 
 mod fetch;
 mod kv;
 mod login;
+mod pages;
 mod polling;
 mod queue;
 mod request;
@@ -24,6 +25,7 @@ use model::Status;
 
 pub use self::kv::Range;
 use self::login::Login;
+use self::pages::Previews;
 use self::queue::Queue;
 pub use self::watch::Watch;
 use crate::cluster::{Cluster, Event};
@@ -41,6 +43,7 @@ type Listener = Box<dyn Fn(Event)>;
 struct Inner {
     cluster: RefCell<Cluster>,
     own_writes: RefCell<OwnWrites>,
+    previews: RefCell<Previews>,
     login: RefCell<Option<Login>>,
     /// Held while a token is renewed.
     renewing: Mutex<()>,

@@ -127,18 +127,9 @@ impl Archiver {
             ..
         }) = input
         {
-            let stale = requests.iter().filter(|request| {
-                matches!(
-                    request.ask,
-                    Ask::Get {
-                        read: Read::Stale,
-                        ..
-                    } | Ask::Scan {
-                        read: Read::Stale,
-                        ..
-                    }
-                )
-            });
+            let stale = requests
+                .iter()
+                .filter(|request| request.ask.read() == Some(Read::Stale));
             self.stale_reads
                 .extend(stale.map(|request| (*client, request.id)));
         }
@@ -163,7 +154,7 @@ impl Archiver {
                 Answer::Applied(_) | Answer::Refused(Refusal::SessionExpired | Refusal::Full) => {
                     true
                 }
-                Answer::Value(_) | Answer::Pairs(_) => {
+                Answer::Value(_) | Answer::Page(_) => {
                     !self.stale_reads.contains(&(client, reply.id))
                 }
                 Answer::Status(_) | Answer::Retry | Answer::Refused(_) => false,
@@ -522,10 +513,7 @@ fn reply_bytes(reply: &Reply) -> usize {
     size_of::<Reply>()
         + match &reply.answer {
             Answer::Value(Some(value)) => value.len(),
-            Answer::Pairs(pairs) => pairs
-                .iter()
-                .map(|pair| size_of_val(pair) + pair.0.len() + pair.1.len())
-                .sum(),
+            Answer::Page(page) => size_of_val(&page.rows[..]) + page.bytes(),
             _ => 0,
         }
 }

@@ -49,7 +49,7 @@ impl Operation {
             Ask::Get { .. } => Some(Self::Get),
             Ask::OpenSession => Some(Self::OpenSession),
             Ask::ChangeMembership(_) => Some(Self::ChangeMembers),
-            Ask::Scan { .. } | Ask::Status => None,
+            Ask::Scan { .. } | Ask::Page { .. } | Ask::Status => None,
         }
     }
 }

@@ -40,7 +40,7 @@ pub const READ: Options = Options {
     optional: true,
 };
 pub const SCAN: Options = Options {
-    decisive: &["limit", "node", "consistency", "bytes"],
+    decisive: &["limit", "after", "node", "consistency", "bytes"],
     other: &["timeoutMs"],
     optional: true,
 };

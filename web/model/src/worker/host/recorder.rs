@@ -335,7 +335,7 @@ impl Recorder {
     fn add_scans(&mut self, client: Address, requests: &[Request]) {
         let scans = requests
             .iter()
-            .filter(|it| matches!(it.ask, Ask::Scan { .. }));
+            .filter(|it| matches!(it.ask, Ask::Scan { .. } | Ask::Page { .. }));
         self.scans.extend(scans.map(|it| (client, it.id)));
         self.scans
             .drain(..self.scans.len().saturating_sub(SCANS_MAX));
