@@ -10,9 +10,14 @@
 //!   before that moment, it never does again, and if after, it does so after its invocation. If the
 //!   full history had a valid order, the part after that moment is a valid order for the rest.
 //! - **Keys that other clients write are left out.** Other clients announce the keys that they are
-//!   about to write, as hashes ([`Journal::others_write`]). If an announcement was lost because its
-//!   tab is gone, a value appears that this client didn't write. A contradiction is reported only
-//!   if it is found again after [`SETTLED_US`], when all announcements have arrived.
+//!   about to write, as hashes ([`Journal::others_write`]). A key is also left out if it has a value
+//!   that this client didn't write. A contradiction is reported only if it is found again after
+//!   [`SETTLED_US`], when all announcements have arrived.
+//! - **Writes from before this client began may still be in the log, uncommitted.** Nobody may be
+//!   left to announce them. They take effect before this client's first acknowledged write does, so
+//!   a contradiction is reported only if it remains without the reads before that write.
+//! - **etcd's other clients announce nothing.** There, a contradiction is reported only if the
+//!   [`Revisions`] show that no other client had written by then.
 //! - **A write with an unknown outcome is kept as long as there is room.** If it has to be dropped,
 //!   its key is left out from then on.
 
@@ -67,6 +72,24 @@ impl fmt::Display for Broken {
     }
 }
 
+/// What a client knows about a store that gives each change the next revision.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Revisions {
+    /// The highest revision in an answer to this client.
+    pub seen: u64,
+    /// From the client's first answer up to this revision, all changes were its own.
+    pub own_up_to: u64,
+}
+
+/// A contradiction that isn't confirmed yet.
+#[derive(Clone, Copy)]
+struct Suspicion {
+    /// When it was first found.
+    since: u64,
+    /// The highest revision that had been seen by then.
+    revision: u64,
+}
+
 struct Noted {
     operation: Operation,
     counted: bool,
@@ -85,8 +108,10 @@ pub struct Journal {
     /// Operations that had returned by this time are forgotten.
     forgotten_until: u64,
     shared: SharedKeys,
-    /// Keys with an unconfirmed contradiction, and when it was first found.
-    suspicions: BTreeMap<String, u64>,
+    suspicions: BTreeMap<String, Suspicion>,
+    /// When the first write was acknowledged.
+    first_write_at: u64,
+    revisions: Revisions,
     standing: Standing,
 }
 
@@ -103,6 +128,8 @@ impl Journal {
             forgotten_until: 0,
             shared: SharedKeys::default(),
             suspicions: BTreeMap::new(),
+            first_write_at: u64::MAX,
+            revisions: Revisions::default(),
             standing: Standing::default(),
         }
     }
@@ -155,7 +182,10 @@ impl Journal {
         };
         let answer = match answer {
             Return::Value(value) => Return::Value(value.map(short)),
-            other => other,
+            written => {
+                self.first_write_at = self.first_write_at.min(at);
+                written
+            }
         };
         noted.operation.returned = Some(Returned {
             at,
@@ -175,6 +205,11 @@ impl Journal {
         for hash in hashes {
             self.shared.add(hash);
         }
+    }
+
+    /// Call this with each answer of a store that has revisions.
+    pub fn set_revisions(&mut self, revisions: Revisions) {
+        self.revisions = revisions;
     }
 
     /// The hashes of keys with writes that may still take effect.
@@ -232,16 +267,9 @@ impl Journal {
         if !self.news.is_empty() {
             return true;
         }
-        let settled = |(_, since): &(&String, &u64)| now >= **since + SETTLED_US;
-        let suspected: Vec<String> = self
-            .suspicions
-            .iter()
-            .filter(settled)
-            .map(|(key, _)| key.clone())
-            .collect();
-        for key in suspected {
-            self.suspicions.remove(&key);
-            self.judge_again(&key);
+        let is_settled = |_: &String, it: &mut Suspicion| now >= it.since + SETTLED_US;
+        for (key, suspicion) in Vec::from_iter(self.suspicions.extract_if(.., is_settled)) {
+            self.judge_again(&key, suspicion);
         }
         if self.standing.broken.is_none() {
             let positions = check_positions(self.operations());
@@ -270,26 +298,33 @@ impl Journal {
                 self.count(key, false);
             }
             Verdict::NotLinearizable { .. } => {
-                self.suspicions.entry(key.to_owned()).or_insert(now);
+                let suspicion = Suspicion {
+                    since: now,
+                    revision: self.revisions.seen,
+                };
+                self.suspicions.entry(key.to_owned()).or_insert(suspicion);
             }
         }
         window.len().max(1)
     }
 
     /// Checks a suspicious key again, now that the announcements of other clients have arrived.
-    fn judge_again(&mut self, key: &str) {
-        if self.shared.has(hash(key)) {
-            return self.count(key, false);
-        }
-        match check(&self.window(key), Initial::Unknown, WORK_MAX) {
-            Verdict::NotLinearizable { key, reason, .. } => {
-                self.standing.broken = Some(Broken {
-                    key: Some(key),
-                    reason,
-                });
-            }
-            Verdict::Linearizable { .. } => self.count(key, true),
-            Verdict::TooHard { .. } => self.count(key, false),
+    fn judge_again(&mut self, key: &str, suspicion: Suspicion) {
+        let is_alone =
+            !self.shared.has(hash(key)) && suspicion.revision <= self.revisions.own_up_to;
+        let mut window = self.window(key);
+        window.retain(|it| it.call != Call::Get || it.invoked >= self.first_write_at);
+        if is_alone
+            && let Verdict::NotLinearizable { key, reason, .. } =
+                check(&window, Initial::Unknown, WORK_MAX)
+        {
+            self.standing.broken = Some(Broken {
+                key: Some(key),
+                reason,
+            });
+        } else {
+            self.shared.add(hash(key));
+            self.count(key, false);
         }
     }
 

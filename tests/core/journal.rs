@@ -4,7 +4,7 @@
 use bytes::Bytes;
 use fastrand::Rng;
 use tabraft::check::edn;
-use tabraft::check::journal::{Journal, SETTLED_US, hash};
+use tabraft::check::journal::{Journal, Revisions, SETTLED_US, hash};
 use tabraft::check::linear::{Call, Position, Return};
 
 fn value(text: &str) -> Bytes {
@@ -77,6 +77,48 @@ fn an_unknown_value_was_written_by_another_client() {
     get(&mut journal, "k", "before", 0);
     put(&mut journal, "k", "a", 10);
     assert_eq!(judged(&mut journal, 15), (2, 0, None));
+}
+
+fn get_nothing(journal: &mut Journal, key: &str, at: u64) {
+    let number = journal.invoked(at, key, Call::Get).expect("no room");
+    journal.returned(number, at + 1, Return::Value(None), None);
+}
+
+fn is_reported(journal: &mut Journal) -> bool {
+    judged(journal, 100);
+    judged(journal, 100 + SETTLED_US).2.is_some()
+}
+
+/// A tab has sent a delete and was closed. The delete commits between two reads of the next tab.
+#[test]
+fn a_write_from_before_the_first_own_one_may_explain_a_change() {
+    for has_written in [false, true] {
+        let mut journal = Journal::new(1, 100);
+        if has_written {
+            put(&mut journal, "other", "a", 0);
+        }
+        get(&mut journal, "k", "before", 10);
+        put(&mut journal, "other", "b", 20);
+        get_nothing(&mut journal, "k", 30);
+        assert_eq!(is_reported(&mut journal), has_written);
+    }
+}
+
+#[test]
+fn a_revision_of_another_client_may_explain_a_missing_key() {
+    for (own_up_to, is_violation) in [(6, false), (7, true)] {
+        let mut journal = Journal::new(1, 100);
+        put(&mut journal, "k", "a", 10);
+        get_nothing(&mut journal, "k", 20);
+        journal.set_revisions(Revisions {
+            seen: 7,
+            own_up_to: 5,
+        });
+        judged(&mut journal, 100);
+        // Revisions after the contradiction can't explain it.
+        journal.set_revisions(Revisions { seen: 9, own_up_to });
+        assert_eq!(is_reported(&mut journal), is_violation);
+    }
 }
 
 #[test]

@@ -2,7 +2,10 @@
 
 use tabraft::check::edn;
 use tabraft::check::linear::{Verdict, check};
+use tabraft_browser_tests::etcd::Trio;
 use tabraft_browser_tests::prelude::*;
+
+use crate::etcd::client::{leave, open};
 
 /// The timeout for a verdict, which waits for reports from other tabs.
 const VERDICT: Duration = Duration::from_secs(20);
@@ -149,4 +152,40 @@ pub async fn keys_of_others(case: &Case) -> Result<()> {
     tab.cdp("Page.bringToFront", json!({})).await?;
     tab.until("the('time').querySelector('.broken')").await?;
     Ok(())
+}
+
+async fn a_missing_key_is_left_out(tab: &Tab) -> Result<()> {
+    tab.ensure_absent("k").await?;
+    let found = verdict(tab).await?;
+    ensure!(
+        found["linearizable"] == true && found["leftOut"] != 0,
+        "{found}"
+    );
+    Ok(())
+}
+
+/// A new tab deletes a key and closes, without having heard from the first tab, as if that were blocked by a dialog.
+pub async fn a_delete_of_an_unknown_tab(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    tab.put("k", "1").await?;
+    let silence = "const post = BroadcastChannel.prototype.postMessage;
+        BroadcastChannel.prototype.postMessage = function (message) {
+            if (!this.name.endsWith(':writes')) post.call(this, message);
+        }";
+    tab.execute(silence).await?;
+    let other = case.open("main", "&nodes=1&host=none").await?;
+    other.call("delete", json!(["k"])).await?;
+    other.close().await?;
+    a_missing_key_is_left_out(&tab).await
+}
+
+pub async fn a_delete_of_etcdctl(case: &Case) -> Result<()> {
+    let trio = Trio::of(case, 1, &[]).await?;
+    trio.healthy().await?;
+    let tab = open(case, &trio.urls()).await?;
+    tab.put("k", "1").await?;
+    trio.ctl(&["del", "k"]).await?;
+    a_missing_key_is_left_out(&tab).await?;
+    leave(case, &[&tab]).await?;
+    trio.end().await
 }

@@ -1,19 +1,21 @@
 //! Tabs tell each other which keys they write, because the linearizability checker of a tab knows
 //! only that tab's own operations. It leaves out the keys that others write.
 //!
-//! Before its first operation, a tab asks the others. They name the keys that they have just
-//! written, and from then on they announce every key before they write it. So a single client
-//! announces nothing.
+//! A tab announces every write before it sends it, even if it knows of no other tab. Afterwards it might be blocked or closed, and
+//! could no longer tell anybody. Before its first operation, a tab also asks the others for the writes that they sent before it was
+//! opened, and that may still take effect.
 //!
 //! Messages have a channel of their own: eight bytes with the cluster's identity, then a hash of
 //! eight bytes per key. A message without hashes is the question.
 
 use std::cell::{Cell, OnceCell, RefCell};
+use std::future::poll_fn;
+use std::mem::replace;
 use std::rc::Rc;
+use std::task::Poll;
 
 use tabraft::check::journal::{Journal, hash};
 use wasm_bindgen::JsValue;
-use wasm_bindgen_futures::spawn_local;
 
 use crate::error::warn_if_failed;
 use browser::channel::{Channel, bytes_of};
@@ -23,9 +25,6 @@ use model::protocol::names;
 /// The answer to a question names the writes that have returned during this time, in microseconds.
 /// A busy tab may notice the question late.
 const NAMED_US: u64 = 5_000_000;
-/// Stands for no key. A tab that has written nothing, but checks its own operations, answers with
-/// this.
-const NO_KEY: &str = "";
 
 pub struct Announcer {
     /// The cluster's identity; 0 until it is known.
@@ -35,8 +34,6 @@ pub struct Announcer {
     /// Hashes of keys that are about to be announced.
     queued: RefCell<Vec<u64>>,
     has_asked: Cell<bool>,
-    /// Whether another tab wants to know which keys this one writes.
-    is_asked: Cell<bool>,
 }
 
 impl Announcer {
@@ -53,7 +50,6 @@ impl Announcer {
             channel: OnceCell::new(),
             queued: RefCell::default(),
             has_asked: Cell::new(false),
-            is_asked: Cell::new(false),
         });
         let weak = Rc::downgrade(&me);
         let channel = Channel::receiver(&names::writes_channel(cluster), move |message| {
@@ -82,23 +78,14 @@ impl Announcer {
         if identity != self.identity.get() {
             return;
         }
-        // Another tab may have asked before this one was opened. Then it doesn't know this tab's
-        // first writes yet.
-        let is_known = self.is_asked.replace(true);
-        let mut journal = self.journal.borrow_mut();
         if !hashes.is_empty() {
-            let keys = hashes.iter().copied().filter(|it| *it != hash(NO_KEY));
-            journal.others_write(keys);
-            if is_known {
-                return;
-            }
+            return self
+                .journal
+                .borrow_mut()
+                .others_write(hashes.iter().copied());
         }
-        let since = (clock::unix_ms() * 1_000.0) as u64;
-        let mut named = journal.writes_since(since.saturating_sub(NAMED_US));
-        drop(journal);
-        if self.has_asked.get() {
-            named.push(hash(NO_KEY));
-        }
+        let since = ((clock::unix_ms() * 1_000.0) as u64).saturating_sub(NAMED_US);
+        let named = self.journal.borrow().writes_since(since);
         self.send(named);
     }
 
@@ -115,22 +102,27 @@ impl Announcer {
         let mut journal = self.journal.borrow_mut();
         let used: Vec<u64> = journal.operations().map(|it| hash(&it.key)).collect();
         journal.others_write(used);
-        self.is_asked.set(true);
         self.send(journal.open_writes());
         self.has_asked.set(false);
     }
 
-    /// Announces that this tab is about to write a key. All keys of one microtask share a message.
-    pub fn announce(self: &Rc<Self>, key: &str) {
-        if !self.is_asked.get() {
-            return;
-        }
-        let mut queued = self.queued.borrow_mut();
-        queued.push(hash(key));
-        if queued.len() == 1 {
-            let me = self.clone();
-            spawn_local(async move { me.send(me.queued.take()) });
-        }
+    /// Adds a key that this tab is about to write. Call [`Self::flush`] before sending the write.
+    pub fn queue(&self, key: &str) {
+        self.queued.borrow_mut().push(hash(key));
+    }
+
+    /// Announces the queued keys. The other calls of this microtask run first, so that all their keys share a message.
+    pub async fn flush(&self) {
+        let mut has_waited = false;
+        poll_fn(|context| {
+            if replace(&mut has_waited, true) {
+                return Poll::Ready(());
+            }
+            context.waker().wake_by_ref();
+            Poll::Pending
+        })
+        .await;
+        self.send(self.queued.take());
     }
 
     fn send(&self, mut hashes: Vec<u64>) {

@@ -50,13 +50,14 @@ impl Store for CheckedStore {
         let me = self.clone();
         Box::pin(async move {
             op.check()?;
-            let invocation = me.checker.note_write(&op);
+            let invocation = me.checker.note_write(&op).await;
             let answer_of: fn(bool) -> Return = match op {
                 Op::Put { .. } => |_| Return::Put,
                 Op::Delete { .. } => |existed| Return::Deleted { existed },
                 Op::Cas { .. } => Return::Swapped,
             };
             let result = me.timed(true, me.store.write(op, options)).await;
+            me.checker.set_revisions(me.store.revisions());
             match &result {
                 Ok(written) => {
                     let answer = answer_of(written.effect);
@@ -76,8 +77,12 @@ impl Store for CheckedStore {
         Box::pin(async move {
             check_key(&key)?;
             let is_checked = options.consistency == Consistency::Linearizable;
-            let invocation = is_checked.then(|| me.checker.invoked(&key, linear::Call::Get));
+            let invocation = match is_checked {
+                true => Some(me.checker.invoked(&key, linear::Call::Get).await),
+                false => None,
+            };
             let result = me.timed(false, me.store.get(&key, options)).await;
+            me.checker.set_revisions(me.store.revisions());
             if let Some(invocation) = invocation {
                 match &result {
                     Ok(value) => {

@@ -23,7 +23,7 @@ use browser::clock;
 use browser::deadline::Deadline;
 use gloo_timers::future::TimeoutFuture;
 use model::{ApiError, Code};
-use tabraft::check::journal::{Journal, OPERATIONS_MAX, SETTLED_US, Standing};
+use tabraft::check::journal::{Journal, OPERATIONS_MAX, Revisions, SETTLED_US, Standing};
 use tabraft::check::linear::{Call, Operation, Position, Return};
 use tabraft::kv::Op;
 
@@ -89,15 +89,16 @@ impl Checker {
     }
 
     /// Records a call that is about to be made.
-    pub fn invoked(&self, key: &str, call: Call) -> Invocation {
+    pub async fn invoked(&self, key: &str, call: Call) -> Invocation {
         self.announcer.ask();
+        // Reads wait too, so that they keep their order with the writes and travel in the same envelope.
+        self.announcer.flush().await;
         let now = self.now_us();
         Invocation(self.journal.borrow_mut().invoked(now, key, call))
     }
 
-    /// Records a write that is about to be made, and tells the other tabs about it first if they
-    /// need to know.
-    pub fn note_write(&self, op: &Op) -> Invocation {
+    /// Records a write that is about to be made, and tells the other tabs about it first.
+    pub async fn note_write(&self, op: &Op) -> Invocation {
         let call = match op {
             Op::Put { value, .. } => Call::Put {
                 value: value.clone(),
@@ -110,8 +111,8 @@ impl Checker {
                 value: value.clone(),
             },
         };
-        self.announcer.announce(op.key());
-        self.invoked(op.key(), call)
+        self.announcer.queue(op.key());
+        self.invoked(op.key(), call).await
     }
 
     pub fn returned(&self, invocation: Invocation, answer: Return, position: Option<Position>) {
@@ -126,6 +127,10 @@ impl Checker {
         if let Some(number) = invocation.0 {
             self.journal.borrow_mut().did_nothing(number);
         }
+    }
+
+    pub fn set_revisions(&self, revisions: Revisions) {
+        self.journal.borrow_mut().set_revisions(revisions);
     }
 
     /// This page was cut off from the others for a while.

@@ -7,6 +7,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 
 use bytes::Bytes;
+use tabraft::check::journal::Revisions;
 use tabraft::check::linear::Position;
 use tabraft::kv::Op;
 use tabraft::kv::page::{Page, Query};
@@ -47,6 +48,11 @@ pub trait Store {
 
     /// The log position of a write that was answered, if the checker should hold the cluster to it.
     fn position(&self, written: &Written) -> Option<Position>;
+
+    /// What the cluster's revisions say about other clients. Only a cluster whose clients don't announce their writes needs this.
+    fn revisions(&self) -> Revisions {
+        Revisions::default()
+    }
 
     fn put(&self, key: &str, value: Bytes, options: CallOptions) -> StoreFuture<Written> {
         let key = key.to_owned();

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use bytes::Bytes;
 use etcd::{Etcd, Member};
 use futures_util::future::ready;
-use tabraft::check::journal::hash;
+use tabraft::check::journal::{Revisions, hash};
 use tabraft::check::linear::Position;
 use tabraft::kv::Op;
 use tabraft::kv::page::{Page, Query};
@@ -215,6 +215,10 @@ impl Store for Etcd {
     fn watch(&self, changed: Rc<dyn Fn()>) -> Watch {
         let watch = self.on_change(changed);
         Watch::new(move || drop(watch))
+    }
+
+    fn revisions(&self) -> Revisions {
+        self.seen_revisions()
     }
 
     /// Revisions follow the order of the log. The term isn't used: it is that of the member which

@@ -4,6 +4,7 @@
 use browser::deadline::Deadline;
 use bytes::Bytes;
 use model::{ApiError, CallOptions, Code, Consistency, Written};
+use tabraft::check::journal::Revisions;
 use tabraft::kv::Op;
 
 use super::Etcd;
@@ -22,6 +23,12 @@ impl Etcd {
     pub async fn read(&self, key: String, options: CallOptions) -> Result<Option<Bytes>, ApiError> {
         let keys = Keys::one(key.as_bytes());
         let response = self.send_range(&keys, 1, None, options).await?;
+        if options.consistency == Consistency::Linearizable {
+            self.0
+                .own_writes
+                .borrow_mut()
+                .on_revision(response.header.revision.0);
+        }
         let Some(found) = response.kvs.first() else {
             return Ok(None);
         };
@@ -34,6 +41,11 @@ impl Etcd {
             self.update(|cluster| cluster.events.push(Event::ForeignWrite(key)));
         }
         decode(&found.value).map(Some)
+    }
+
+    /// What the answers so far say about the writes of other clients.
+    pub fn seen_revisions(&self) -> Revisions {
+        self.0.own_writes.borrow().known()
     }
 
     /// Reads up to `limit` pairs of a range of keys, at `revision` or now.
