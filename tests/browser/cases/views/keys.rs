@@ -177,3 +177,27 @@ pub async fn an_edit_keeps_a_newer_value(case: &Case) -> Result<()> {
     tab.claims("result", "unchanged=false").await?;
     tab.ensure_value("list", "milk123").await
 }
+
+/// Large answers would hold up the writes behind them. Only a press on a row reads its whole value.
+pub async fn the_list_reads_only_what_it_shows(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    let write = "const data = Object.getOwnPropertyDescriptor(MessageEvent.prototype, 'data').get;
+        harness.largest = 0;
+        Object.defineProperty(MessageEvent.prototype, 'data', { get() {
+            const message = data.call(this);
+            if (this.target?.name?.includes(':client:')) harness.largest = Math.max(harness.largest, message.byteLength);
+            return message;
+        } });
+        await tabraft.put('large', '€'.repeat(30000))";
+    tab.execute(write).await?;
+    tab.says("edit-key-large", "€… (").await?;
+    let largest: u64 = tab.query("return harness.largest").await?;
+    ensure!((1_000..2_000).contains(&largest), "{largest} bytes");
+
+    tab.press("edit-key-large").await?;
+    tab.until_focused("value").await?;
+    tab.type_keys("!").await?;
+    tab.press_key(Key::Enter).await?;
+    tab.shows_write().await?;
+    tab.ensure_value("large", &("€".repeat(30_000) + "!")).await
+}

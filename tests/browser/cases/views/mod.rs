@@ -38,6 +38,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, controls::further_settings_come_into_view),
     entry!(CHROMIUM, controls::switches_show_the_value_in_force).quick(),
     entry!(CHROMIUM, keys::keys_are_edited_in_their_rows),
+    entry!(CHROMIUM, keys::the_list_reads_only_what_it_shows).quick(),
     entry!(CHROMIUM of ALL, keys::editing_changes_only_what_was_typed).quick(),
     entry!(CHROMIUM of BOTH, keys::rows_stay_while_the_list_is_in_use).quick(),
     entry!(CHROMIUM of ALL, keys::a_delete_can_be_undone).quick(),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use bytes::Bytes;
+use tabraft::kv::page::Row;
 
 use crate::history::readings::Pair;
 use crate::text::figures;
@@ -11,17 +11,42 @@ use crate::text::figures;
 pub(super) const VALUE_SHOWN: usize = 240;
 
 /// A row as the table shows it.
-pub fn pair((key, value): &(Bytes, Bytes)) -> Arc<Pair> {
+pub fn pair(row: &Row) -> Arc<Pair> {
+    let value = match str::from_utf8(&row.value) {
+        // A preview may end in the middle of a character.
+        Err(error) if row.is_cut() && error.error_len().is_none() => {
+            &row.value[..error.valid_up_to()]
+        }
+        _ => &row.value,
+    };
     Arc::new(Pair {
-        key: figures::readable(key),
-        value: cell(&figures::readable(value), VALUE_SHOWN),
+        key: figures::readable(&row.key),
+        value: shortened(
+            &figures::readable(value),
+            VALUE_SHOWN,
+            row.value_bytes.into(),
+        ),
     })
 }
 
 /// The text, or its beginning and its full length.
 pub fn cell(text: &str, max: usize) -> String {
+    shortened(text, max, text.len() as u64)
+}
+
+fn shortened(text: &str, max: usize, bytes: u64) -> String {
     match figures::head(text, max) {
-        (head, true) => format!("{head}… ({})", figures::bytes(text.len() as u64)),
+        (head, true) => format!("{head}… ({})", figures::bytes(bytes)),
         (all, false) => all.to_owned(),
+    }
+}
+
+#[test]
+fn a_preview_looks_like_the_whole_value() {
+    use tabraft::kv::page::Values;
+    for text in ["a", "ä", "€", "😀", "a😀"] {
+        let value = text.repeat(2_000).into();
+        let shown = |values| pair(&Row::new("k".into(), &value, values));
+        assert_eq!(shown(Values::Previews), shown(Values::Whole));
     }
 }

@@ -6,10 +6,10 @@
 //! applied equally much but has another digest has diverged, which must never happen.
 
 use std::collections::BTreeMap;
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use tabraft::kv::page::Page;
 
 use super::cells::pair;
 use super::sentences;
@@ -36,20 +36,16 @@ struct Row {
 }
 
 impl Held {
-    /// Takes the result of a scan that asked for one row more than is shown.
-    pub fn new(found: &[(Bytes, Bytes)]) -> Self {
-        let rows = found.iter().take(ROWS_MAX).map(|found| {
-            let mut hasher = DefaultHasher::new();
-            found.1.hash(&mut hasher);
-            Row {
-                key: found.0.clone(),
-                value_hash: hasher.finish(),
-                shown: pair(found),
-            }
+    /// The page must have the hashes of its values.
+    pub fn new(page: &Page) -> Self {
+        let rows = page.rows.iter().map(|row| Row {
+            key: row.key.clone(),
+            value_hash: row.hash,
+            shown: pair(row),
         });
         Self {
             rows: rows.collect(),
-            more: found.len() > ROWS_MAX,
+            more: page.has_more,
         }
     }
 

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use leptos::html;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{FocusEvent, Node};
 
@@ -16,19 +17,20 @@ use crate::widgets::signal::set_if_changed;
 use crate::widgets::visible_text;
 use client::data::store::Pair as StoredPair;
 use model::label;
+use tabraft::kv::page::Row;
 use view_model::history::readings::Pair;
-use view_model::keys::edit::{Editable, Obstacle, editable, key_of};
+use view_model::keys::edit::{Editable, Obstacle, editable, key_of, quoted_key};
 use view_model::keys::places::{LISTED, Places};
 use view_model::navigation::control::Control;
 use view_model::text::bidi::isolated;
 use view_model::text::invisible;
 
 /// What a person wants of a listed key. The form does it.
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 pub enum KeyPress {
     Edit(Editable),
     Delete(String),
-    /// The form can't take this row. The sentence says why.
+    /// The form can't take this row, or not yet. The sentence says why.
     Refused(String),
 }
 
@@ -162,17 +164,46 @@ fn KeyRow(
             invisible::plain(&row.value)
         )))
     };
-    let tell_form = move |press: fn(&Pair, &[StoredPair]) -> Result<KeyPress, Obstacle>| {
-        if let Some(row) = row.get_untracked() {
-            let refusal = |obstacle: Obstacle| KeyPress::Refused(obstacle.sentence(&row));
-            pressed.set(Some(
-                press(&row, &source.stored_pairs()).unwrap_or_else(refusal),
-            ));
-        }
+    let tell_form = move |row: &Pair, press: Result<KeyPress, Obstacle>| {
+        pressed.set(Some(press.unwrap_or_else(|obstacle| {
+            KeyPress::Refused(obstacle.sentence(row))
+        })));
     };
-    let edit = move |_| tell_form(|row, stored| editable(row, stored).map(KeyPress::Edit));
+    let edit = move |_| {
+        let Some(row) = row.get_untracked() else {
+            return;
+        };
+        let stored = source.stored_rows();
+        if !stored.iter().any(|it| it.key == row.key && it.is_cut()) {
+            return tell_form(&row, editable(&row, &pairs(stored)).map(KeyPress::Edit));
+        }
+        let key = quoted_key(&row.key);
+        let reading = Some(KeyPress::Refused(format!(
+            "Reading the whole value of {key}…"
+        )));
+        pressed.set(reading.clone());
+        spawn_local(async move {
+            let press = match source.read_whole(&row.key).await {
+                Ok(Some(whole)) => editable(&row, &pairs(vec![whole])).map(KeyPress::Edit),
+                Ok(None) => Ok(KeyPress::Refused(format!(
+                    "The key {key} no longer exists."
+                ))),
+                Err(error) => Ok(KeyPress::Refused(format!(
+                    "The whole value of {key} could not be read. {}",
+                    error.message
+                ))),
+            };
+            // The visitor may have pressed another row meanwhile.
+            if pressed.try_get_untracked() == Some(reading) {
+                tell_form(&row, press);
+            }
+        });
+    };
     let delete = move |_| {
-        tell_form(|row, stored| key_of(row, stored).map(|key| KeyPress::Delete(key.to_owned())))
+        if let Some(row) = row.get_untracked() {
+            let key = key_of(&row, &pairs(source.stored_rows()));
+            tell_form(&row, key.map(|key| KeyPress::Delete(key.to_owned())));
+        }
     };
     let is_gone = move || row.read().is_none();
     let disabled = move || is_gone().then_some("true");
@@ -216,4 +247,8 @@ fn KeyRow(
             ></button>
         </li>
     }
+}
+
+fn pairs(rows: Vec<Row>) -> Vec<StoredPair> {
+    rows.into_iter().map(|row| (row.key, row.value)).collect()
 }

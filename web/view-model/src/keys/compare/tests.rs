@@ -1,5 +1,7 @@
 //! From the pairs of each node to marks and a sentence.
 
+use tabraft::kv::page::{self, Values};
+
 use super::*;
 use crate::keys::sentences::{past, row, title};
 
@@ -25,8 +27,13 @@ fn nodes(of: &[Node<'_>]) -> Vec<NodeStatus> {
 
 fn held(pairs: Pairs<'_>) -> Held {
     let bytes = |text: &str| Bytes::copy_from_slice(text.as_bytes());
-    let found: Vec<_> = pairs.iter().map(|(k, v)| (bytes(k), bytes(v))).collect();
-    Held::new(&found)
+    let row = |(key, value): &(&str, &str)| {
+        page::Row::new(bytes(key), &bytes(value), Values::HashedPreviews)
+    };
+    Held::new(&Page {
+        rows: pairs.iter().take(ROWS_MAX).map(row).collect(),
+        has_more: pairs.len() > ROWS_MAX,
+    })
 }
 
 /// Compares with the first node of `of` in the table, all rows known, and no node moving.

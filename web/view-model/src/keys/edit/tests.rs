@@ -1,7 +1,8 @@
 use fastrand::Rng;
+use tabraft::kv::page::{Row, Values};
 
 use super::*;
-use crate::keys::cells::pair;
+use crate::keys::cells;
 
 /// Each of these is one character in a text field. Together they cover what rows and fields treat specially.
 const CHARACTERS: &[&str] = &[
@@ -10,6 +11,10 @@ const CHARACTERS: &[&str] = &[
 
 fn stored(key: &[u8], value: &[u8]) -> (Bytes, Bytes) {
     (key.to_vec().into(), value.to_vec().into())
+}
+
+fn pair((key, value): &(Bytes, Bytes)) -> Pair {
+    (*cells::pair(&Row::new(key.clone(), value, Values::Previews))).clone()
 }
 
 fn random_characters(rng: &mut Rng, count: usize) -> Vec<&'static str> {

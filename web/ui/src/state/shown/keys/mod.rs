@@ -1,5 +1,5 @@
 //! Reads keys for the page. Views show what was read here, through [`table`], and make no requests
-//! themselves.
+//! themselves. Only the beginning of each value is read, because a row shows no more.
 //!
 //! This follows the chosen node with at most two requests per second, one at a time, and fewer
 //! while the cluster is busy. The timeline keeps what was read. To compare nodes, it looks at
@@ -24,9 +24,9 @@ use crate::state::choice::Choice;
 use crate::state::live::Client;
 use crate::widgets::signal::set_if_changed;
 use browser::clock;
-use client::data::store::Pair as StoredPair;
 use model::experiments::load::test_keys::is_test_key;
 use model::{ApiError, CallOptions, Consistency, NodeStatus, State, Status};
+use tabraft::kv::page::{Query, Row, Values};
 use view_model::history::moment::PRESENT;
 use view_model::history::readings::{Pair, ROWS_MAX, Source, Then};
 use view_model::keys::cells::pair;
@@ -46,6 +46,8 @@ struct Ask {
     prefix: String,
     node: Option<u64>,
     consistency: Consistency,
+    /// Whether nodes are compared, which needs the hashes of the values.
+    is_compared: bool,
     /// The node whose rows are read: the chosen one or the leader. 0 while there is none.
     replica: u64,
     /// That node's applied index and digest.
@@ -65,8 +67,8 @@ struct Rows {
     more: bool,
     /// If there are more: those of them that this page has written last.
     own: Vec<Arc<Pair>>,
-    /// The keys and values of `rows` and `own` as they are stored, for the form.
-    stored: Vec<StoredPair>,
+    /// The bytes behind `rows` and `own`, for the form.
+    stored: Vec<Row>,
     /// The keys of the last writes in the log, newest first. `None` if the log can't be read.
     newest: Option<Vec<String>>,
     /// The last read, if it has failed.
@@ -124,14 +126,14 @@ impl KeySource {
         if shown.capabilities.time {
             choice.consistency.set(Consistency::Stale);
         }
-        let seen = RwSignal::new(false);
+        let (seen, compares) = (RwSignal::new(false), RwSignal::new(false));
         let source = Self {
             client,
             shown,
             prefix,
             choice,
-            compares: RwSignal::new(false),
-            ask: Memo::new(move |_| asked(shown, prefix, choice)),
+            compares,
+            ask: Memo::new(move |_| asked(shown, prefix, choice, compares.get() && seen.get())),
             latest: RwSignal::new(Rows::default()),
             compared: RwSignal::new(Compared::default()),
             seen,
@@ -267,6 +269,21 @@ impl KeySource {
         });
     }
 
+    fn options(self, ask: &Ask) -> CallOptions {
+        let is_simulated = self.shown.capabilities.time;
+        CallOptions {
+            node: is_simulated.then_some(ask.replica).or(ask.node),
+            consistency: ask.consistency,
+            ..CallOptions::default()
+        }
+    }
+
+    /// Reads the whole value of a listed key, from the node whose keys are listed.
+    pub async fn read_whole(self, key: &str) -> Result<Option<Row>, ApiError> {
+        let options = self.options(&self.ask.get_untracked());
+        own::read_key(&self.client.cluster(), key, Values::Whole, options).await
+    }
+
     /// Reads the keys, then shows and records the answer. Returns whether that must be done again,
     /// because it failed or nobody can see the page.
     async fn read(self, ask: &Ask) -> bool {
@@ -280,20 +297,13 @@ impl KeySource {
             return true;
         }
         let cluster = self.client.cluster();
-        let options = CallOptions {
-            node: self
-                .shown
-                .capabilities
-                .time
-                .then_some(ask.replica)
-                .or(ask.node),
-            consistency: ask.consistency,
-            ..CallOptions::default()
+        let options = self.options(ask);
+        let values = match ask.is_compared {
+            true => Values::HashedPreviews,
+            false => Values::Previews,
         };
-        let found = cluster
-            .data
-            .scan(&ask.prefix, ROWS_MAX as u32 + 1, options)
-            .await;
+        let query = Query::new(&ask.prefix, ROWS_MAX as u32, values);
+        let found = cluster.data.page(query, options).await;
         let failed = found.is_err();
         let source = Source {
             prefix: ask.prefix.clone(),
@@ -301,25 +311,26 @@ impl KeySource {
             stale: ask.consistency == Consistency::Stale,
         };
         let next = match found {
-            Ok(pairs) => {
-                let held = Arc::new(Held::new(&pairs));
+            Ok(page) => {
+                let held = ask.is_compared.then(|| Arc::new(Held::new(&page)));
                 self.memory.update_value(|memory| {
                     memory.attend_to(&ask.prefix);
-                    memory.shown = Some(held);
+                    memory.shown = held;
                 });
                 let is_left_out = |key: &str| {
-                    let next = pairs.get(ROWS_MAX);
+                    let last = page.rows.last().filter(|_| page.has_more);
                     key.starts_with(&ask.prefix)
-                        && next.is_some_and(|(next, _)| key.as_bytes() >= &next[..])
+                        && last.is_some_and(|last| key.as_bytes() > &last.key[..])
                 };
                 let buried = async {
-                    let has_test_keys = pairs
+                    let has_test_keys = page
+                        .rows
                         .iter()
-                        .any(|(key, _)| str::from_utf8(key).is_ok_and(is_test_key));
+                        .any(|row| str::from_utf8(&row.key).is_ok_and(is_test_key));
                     let control = cluster
                         .control()
                         .ok()
-                        .filter(|_| has_test_keys && pairs.len() > ROWS_MAX)?;
+                        .filter(|_| has_test_keys && page.has_more)?;
                     control.nodes.other_keys(ask.replica).await.ok()
                 };
                 let own = [
@@ -337,10 +348,10 @@ impl KeySource {
                     source: Some(source.clone()),
                     version: ask.version.clone(),
                     newest,
-                    stored: pairs.iter().take(ROWS_MAX).chain(&own).cloned().collect(),
+                    stored: page.rows.iter().chain(&own).cloned().collect(),
                     own: own.iter().map(pair).collect(),
-                    rows: pairs.iter().take(ROWS_MAX).map(pair).collect(),
-                    more: pairs.len() > ROWS_MAX,
+                    rows: page.rows.iter().map(pair).collect(),
+                    more: page.has_more,
                     error: None,
                 }
             }
@@ -418,17 +429,14 @@ impl KeySource {
                     consistency: Consistency::Stale,
                     ..CallOptions::default()
                 };
-                let found = cluster
-                    .data
-                    .scan(&ask.prefix, ROWS_MAX as u32 + 1, options)
-                    .await;
-                (digest, id, found)
+                let query = Query::new(&ask.prefix, ROWS_MAX as u32, Values::HashedPreviews);
+                (digest, id, cluster.data.page(query, options).await)
             });
             for (digest, id, found) in join_all(answers).await {
                 match found {
-                    Ok(pairs) if self.stands_at(id, &digest) => {
+                    Ok(page) if self.stands_at(id, &digest) => {
                         self.memory.update_value(|memory| {
-                            memory.known.insert(digest, Arc::new(Held::new(&pairs)));
+                            memory.known.insert(digest, Arc::new(Held::new(&page)));
                         });
                     }
                     // It has moved on in the meantime, and its new status leads to another look.
@@ -472,7 +480,7 @@ impl Memory {
     }
 }
 
-fn asked(shown: Shown, prefix: RwSignal<String>, choice: Choice) -> Ask {
+fn asked(shown: Shown, prefix: RwSignal<String>, choice: Choice, is_compared: bool) -> Ask {
     let (node, consistency) = (choice.node.get(), choice.consistency.get());
     shown.live.status.with(|status| {
         let id = match node {
@@ -508,6 +516,7 @@ fn asked(shown: Shown, prefix: RwSignal<String>, choice: Choice) -> Ask {
             prefix: prefix.get(),
             node,
             consistency,
+            is_compared,
             replica: id,
             version,
             obstacle,

@@ -7,9 +7,9 @@ use futures_util::future::join_all;
 use leptos::prelude::*;
 
 use client::Cluster;
-use client::data::store::Pair;
-use model::CallOptions;
 use model::experiments::load::test_keys::OTHERS_MAX;
+use model::{ApiError, CallOptions};
+use tabraft::kv::page::{Query, Row, Values};
 
 /// Oldest first.
 #[derive(Clone, Copy, Default)]
@@ -23,7 +23,7 @@ impl OwnKeys {
         new: Vec<String>,
         options: CallOptions,
         wanted: impl Fn(&str) -> bool,
-    ) -> Vec<Pair> {
+    ) -> Vec<Row> {
         let mut keys = self.0.get_value();
         for key in new.into_iter().chain([cluster.data.last_written()]) {
             if !keys.contains(&key) {
@@ -33,11 +33,25 @@ impl OwnKeys {
         keys.retain(|key| wanted(key));
         keys.drain(..keys.len().saturating_sub(OTHERS_MAX));
         self.0.set_value(keys.clone());
-        // Unlike a get, a scan doesn't count as one of the user's operations.
         let found = keys.iter().map(async |key| {
-            let first = cluster.data.scan(key, 1, options).await.ok()?.pop()?;
-            (first.0 == key.as_bytes()).then_some(first)
+            read_key(cluster, key, Values::Previews, options)
+                .await
+                .ok()?
         });
         join_all(found).await.into_iter().flatten().collect()
     }
+}
+
+/// Reads one key. Unlike a get, this doesn't count as one of the visitor's operations.
+pub async fn read_key(
+    cluster: &Cluster,
+    key: &str,
+    values: Values,
+    options: CallOptions,
+) -> Result<Option<Row>, ApiError> {
+    let mut page = cluster
+        .data
+        .page(Query::new(key, 1, values), options)
+        .await?;
+    Ok(page.rows.pop().filter(|first| first.key == key))
 }

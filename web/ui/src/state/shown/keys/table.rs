@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use super::{KeySource, StoredPair};
+use super::KeySource;
 use crate::widgets::time::time_of_day;
 use model::recording::point::{Point, What};
 use model::{ApiError, Consistency};
+use tabraft::kv::page::Row;
 use view_model::history::readings::{Pair, ROWS_MAX, Then};
 use view_model::keys::compare::{Marked, Stands};
 use view_model::keys::recent::{Listing, by_changes, by_log, is_leader_behind, is_order_known};
@@ -111,8 +112,8 @@ impl KeySource {
         Memo::new(move |_| self.past_rows().unwrap_or_else(|| present.get()))
     }
 
-    /// The stored keys and values behind the rows of [`Self::newest`]. For the past, only the rows' text was recorded.
-    pub fn stored_pairs(self) -> Vec<StoredPair> {
+    /// The bytes behind the rows of [`Self::newest`]. For the past, only the rows' text was recorded.
+    pub fn stored_rows(self) -> Vec<Row> {
         if untrack(|| self.past_rows()).is_some() {
             return Vec::new();
         }
