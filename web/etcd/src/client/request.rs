@@ -73,6 +73,13 @@ impl Etcd {
             }
         }
     }
+
+    /// Wakes the first waiting request that a free endpoint can serve.
+    fn wake_next(&self) {
+        let (cluster, now) = (self.cluster(), wall_ms());
+        let has_endpoint = |(kind, target)| cluster.pick(kind, target, now).is_some();
+        self.0.queue.borrow_mut().wake_next(has_endpoint);
+    }
 }
 
 impl Pending<'_> {
@@ -151,9 +158,7 @@ impl Pending<'_> {
                 let slot = Slot { etcd, url };
                 slot.update(|endpoint| endpoint.busy += 1);
                 // If another slot is free, a request that let this one go first needn't wait any longer.
-                if pick().is_some() {
-                    queue.borrow_mut().wake_next();
-                }
+                etcd.wake_next();
                 return Ok(slot);
             }
             if self.deadline.is_over() {
@@ -162,7 +167,7 @@ impl Pending<'_> {
             }
             // Nothing signals that a dead endpoint has come back. So check regularly, but keep the
             // place in the queue.
-            let woken = place.get_or_insert_with(|| queue.borrow_mut().join());
+            let woken = place.get_or_insert_with(|| queue.borrow_mut().join((kind, target)));
             let turn = within(woken, PAUSE_MS).await;
             place.take_if(|_| turn.is_some());
         }
@@ -190,6 +195,6 @@ impl Slot<'_> {
 impl Drop for Slot<'_> {
     fn drop(&mut self) {
         self.update(|endpoint| endpoint.busy -= 1);
-        self.etcd.0.queue.borrow_mut().wake_next();
+        self.etcd.wake_next();
     }
 }
