@@ -141,13 +141,16 @@ pub fn no_cors(url: &str, origin: &str) -> ApiError {
     // etcd demands a port in each origin, but browsers leave the default one out. So such a page
     // can't be named.
     let port = origin.rsplit(':').next().map(str::parse::<u16>);
-    let or_named = match port {
-        Some(Ok(_)) => format!(" or name {origin}"),
-        _ => String::new(),
+    let advice = match port {
+        Some(Ok(_)) => format!("start it with --cors={origin}"),
+        _ => {
+            "serve this page on a port other than 80 or 443, and name that origin in etcd's --cors"
+                .to_owned()
+        }
     };
     let sentence = format!(
-        "{url} answers, but does not let this page read it. If it is etcd, its --cors must be \
-         '*'{or_named}, and its --host-whitelist must contain the host in the endpoint."
+        "{url} answers, but does not let this page read it. If it is etcd, {advice}. Its \
+         --host-whitelist must also contain the host in the endpoint."
     );
     ApiError::new(Code::NoCors, sentence)
 }
@@ -215,9 +218,9 @@ mod tests {
     #[test]
     fn advice_is_what_etcd_accepts() {
         let advice = |origin| no_cors("http://e", origin).message;
-        assert!(advice("http://localhost:8080").contains("'*' or name http://localhost:8080,"));
+        assert!(advice("http://localhost:8080").contains("--cors=http://localhost:8080."));
         for origin in ["https://example.com", "http://[::1]"] {
-            assert!(advice(origin).contains("must be '*', and its --host-whitelist"));
+            assert!(advice(origin).contains("a port other than 80 or 443"));
         }
         assert!(not_etcd("http://e").message.contains("enable-grpc-gateway"));
     }
