@@ -99,6 +99,25 @@ pub async fn etcd_there_and_back(case: &Case) -> Result<()> {
     trio.end().await
 }
 
+/// A copy replaces the key of *Keep writing* by a number that the counter has written before. The key is the visitor's from then on.
+pub async fn etcd_copy_takes_the_counters_key(case: &Case) -> Result<()> {
+    let trio = Trio::start(case, &["--cors=*"]).await?;
+    trio.healthy().await?;
+    trio.ctl(&["put", "count", "1"]).await?;
+    let tab = case.open_healthy(3, "").await?;
+    tab.press("keep-writing").await?;
+    tab.until("await tabraft.get('count') >= 2").await?;
+    tab.press("keep-writing").await?;
+    tab.claims("counter", "on=false").await?;
+    let options = json!({ "endpoints": trio.urls(), "overwrite": true });
+    moved(&tab, "importFrom", options).await?;
+    tab.press("keep-writing").await?;
+    tab.until("await tabraft.get('count2') || await tabraft.get('count') !== '1'")
+        .await?;
+    tab.ensure_value("count", "1").await?;
+    trio.end().await
+}
+
 /// Runs the same load on tabs and on etcd with a verdict for each, both from the console and on the page.
 /// Also copies a pair with the page's form.
 pub async fn etcd_beside_tabs(case: &Case) -> Result<()> {

@@ -17,6 +17,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, client::etcd_sign_in),
     entry!(CHROMIUM of BOTH, copying::etcd_there_and_back),
     entry!(CHROMIUM, copying::etcd_beside_tabs),
+    entry!(CHROMIUM, copying::etcd_copy_takes_the_counters_key),
     entry!(CHROMIUM, copying::etcd_export_killed),
     entry!(CHROMIUM, copying::etcd_nothing_half_done),
     entry!(CHROMIUM, copying::etcd_large_values),

@@ -79,7 +79,8 @@ impl Data {
         self.before_write.get_or_init(|| hook);
     }
 
-    async fn store_to_write(&self, key: &str) -> Result<&CheckedStore, ApiError> {
+    /// Every write of the visitor goes through this, so that *Keep writing* leaves the key alone.
+    pub(crate) async fn store_to_write(&self, key: &str) -> Result<&CheckedStore, ApiError> {
         let store = self.store().await?;
         // Even a write that times out may be stored.
         keeping::ask_for_key(self.page, key);

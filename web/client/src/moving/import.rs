@@ -9,7 +9,6 @@ use tabraft::kv::Op;
 use super::Moving;
 use super::{Move, Moved, etcd_pairs, retry, stopped, tally, verified};
 use crate::data::store::{Pair, Store};
-use crate::keeping;
 use etcd::Etcd;
 use model::experiments::difference::{Due, conflict, difference};
 use model::{ApiError, CallOptions, Code};
@@ -73,9 +72,8 @@ impl Moving {
     }
 
     async fn take(&self, one: &Due) -> Result<(), ApiError> {
-        let store = self.data.store().await?;
         let key = text(&one.key)?;
-        keeping::ask_for_key(self.page, key);
+        let store = self.data.store_to_write(key).await?;
         let options = CallOptions {
             timeout_ms: WRITE_MS,
             ..CallOptions::default()
