@@ -103,27 +103,9 @@ pub fn verdict(holds: impl IntoIterator<Item = bool>) -> &'static str {
     }
 }
 
-/// Returns `key` if it isn't used, or else the first unused one of `key2`, `key3` and so on.
-pub fn unused_key(key: &str, is_used: impl Fn(&str) -> bool) -> String {
-    let mut unused = key.to_owned();
-    let mut number = 1;
-    while is_used(&unused) {
-        number += 1;
-        unused = format!("{key}{number}");
-    }
-    unused
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_used_key_gets_the_first_free_number() {
-        let unused = |used: &[&str]| unused_key("city", |key| used.contains(&key));
-        assert_eq!(unused(&["city2"]), "city");
-        assert_eq!(unused(&["city", "city2", "city4"]), "city3");
-    }
 
     #[test]
     fn one_wrong_result_spoils_the_verdict() {

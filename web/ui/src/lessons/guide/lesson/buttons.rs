@@ -4,16 +4,15 @@ use leptos::prelude::*;
 
 use crate::cluster::controls::Controls;
 use crate::lessons::course::Place;
+use crate::lessons::guide::GuideState;
 use crate::lessons::guide::leave::open_lesson;
 use crate::lessons::guide::obstacle::{Help, Obstacle};
 use crate::lessons::guide::trial::{Phase, Trial};
-use crate::lessons::guide::{GuideState, tour};
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::control::find;
 use client::experiments::Experiment;
 use leptos::html;
-use leptos::task::spawn_local;
 use leptos::web_sys::HtmlElement;
 use model::label;
 use view_model::navigation::control::Control;
@@ -63,13 +62,6 @@ pub fn Buttons(
                 Control::parse_all(&now.at) == [Control::WriteButton] && !now.is_detour
             })
     });
-    if trial.experiment.read_value().id == tour::id(shown) {
-        Effect::new(move |_| {
-            if puts.get() {
-                spawn_local(tour::offer_unused_key(client, shown));
-            }
-        });
-    }
     // Browsers open only one tab for each press.
     let opens_tabs = trial.experiment.read_value().portable;
     let is_stoppable = trial.experiment.read_value().stoppable;
