@@ -483,7 +483,7 @@ declare namespace Tabraft {
   };
   type Notify = (warning: string) => void;
   type Need = (lab: Lab, status: Status) => Awaitable<Lack | Nothing>;
-  type Lack = { words: string; at?: string; repair?(): unknown; passes?: boolean; back?: number | true };
+  type Lack = { words: string; at?: string; repair?(): unknown; isOnRequest?: boolean; passes?: boolean; back?: number | true };
   /** Whether no person takes part in a run, and whether it goes on in another tab if this one ends. */
   type How = { byItself: boolean; canMove: boolean; options?: Options };
   /** What a script passes to `run` for one experiment, such as `{ deaths: 10 }`. The run then needs no person. */

@@ -17,11 +17,11 @@
  * @property {string} [notice] Why the run has gone back, or what has failed.
  * @property {boolean} isPaused Whether the person has yet to go on from the last of them.
  * @property {boolean} hasBegun Whether `before` of the next step has run.
- * @property {object} data What the steps keep in the lab.
+ * @property {{ tabsFor?: number[] }} data What the steps keep in the lab. `tabsFor` lists the nodes that the experiment gives a tab.
  * @property {[number, number[]][]} leaders
  */
 /** @typedef {{ title: string, progress?: Progress }} Content */
-/** @typedef {Content & { turn: number, atMs: number, isHidden?: boolean, settings?: Partial<Tabraft.LiveSettings>, measure?: object }} Note */
+/** @typedef {Content & { turn: number, atMs: number, isHidden?: boolean, wasWriting?: boolean, settings?: Partial<Tabraft.LiveSettings>, measure?: object }} Note */
 /**
  * @typedef {object} Turn One tab's part of a run.
  * @property {number} activityId The id of the activity that holds the lock and the experiment's settings.
@@ -36,7 +36,7 @@ const ABANDONED_MS = 10 * 60_000;
 const RENEW_MS = 20_000;
 
 /** @param {string} name */
-const parameter = (name) => new URLSearchParams(location.search).get(name);
+export const parameter = (name) => new URLSearchParams(location.search).get(name);
 
 /** Whether this page's cluster is simulated. That is known as soon as `tabraft` exists. */
 export const isSimulated = () => document.documentElement.dataset.engine === "sim";
@@ -61,6 +61,9 @@ export const noteDurably = async (title) => {
   if (hasTabs()) await activity().note(title).catch((error) => ["CLOSED", "RESET"].includes(error.code) || warnOfStorage(error));
 };
 
+/** Switches *Keep writing*, which is off while an experiment needs the log. Returns whether it was on. @param {boolean} isOn */
+const keepWriting = async (isOn) => hasTabs() && Boolean(await activity().keepWriting(isOn));
+
 /** Another tab has taken the experiment over. */
 export class Moved extends Error {
   name = "Moved";
@@ -83,6 +86,16 @@ const read = () => {
   }
 };
 
+/** Whether an experiment has opened this tab for the node that `host` names. */
+let isOpenedForNode = false;
+
+/** After its experiment, such a tab is an ordinary one. With `host`, it would start only one node when it is opened again. */
+const unpinIfOver = () => {
+  if (!isOpenedForNode || read()) return;
+  isOpenedForNode = false;
+  void activity().unpin();
+};
+
 /** Without storage, only an interrupted experiment suffers. @param {Note} [note] */
 const write = (note) => {
   try {
@@ -90,6 +103,7 @@ const write = (note) => {
   } catch (error) {
     warnOfStorage(error);
   }
+  unpinIfOver();
 };
 
 /** The note of an experiment that can go on in another tab. */
@@ -160,6 +174,7 @@ const undo = async (restore) => {
     if (left.measure) return await activity().undoMeasurement();
     if (left.settings) await tabraft.configure(left.settings);
     await restore();
+    if (left.wasWriting) await keepWriting(true);
     await noteDurably();
     write();
   } finally {
@@ -187,6 +202,7 @@ export const alone = async (run, { title, takes, isEndurance, stop, restore }) =
   const activityId = await activity().begin(String(title), isPortable, steal, isEndurance);
   let isOver = false;
   let turn = Infinity;
+  let wasWriting = false;
   let renewing;
   let renew = () => {};
   // A tab that was frozen may read the note before it hears that its lock is gone.
@@ -195,6 +211,7 @@ export const alone = async (run, { title, takes, isEndurance, stop, restore }) =
     if (isSimulated()) return run({ activityId, note: () => {}, hasMoved: () => false });
     const taken = steal ? portable() : undefined;
     if (!taken && (read()?.progress || read()?.measure)) await undo(restore);
+    wasWriting = (await keepWriting(false)) || Boolean(read()?.wasWriting);
     turn = Math.max(Date.now(), (read()?.turn ?? 0) + 1);
     /** @type {Content | undefined} */
     let last;
@@ -203,7 +220,7 @@ export const alone = async (run, { title, takes, isEndurance, stop, restore }) =
       // Starting over deletes the note, and the run must not come back.
       if (last && !read()) return;
       last = content;
-      if (!hasMoved()) write(content && { ...content, turn, atMs: Date.now(), isHidden: document.hidden });
+      if (!hasMoved()) write(content && { ...content, wasWriting, turn, atMs: Date.now(), isHidden: document.hidden });
     };
     if (taken?.settings) await tabraft.configure(taken.settings);
     if (taken) note(taken);
@@ -225,6 +242,7 @@ export const alone = async (run, { title, takes, isEndurance, stop, restore }) =
     isOver = true;
     clearInterval(renewing);
     document.removeEventListener("visibilitychange", renew);
+    if (wasWriting && !isElsewhere) await keepWriting(true).catch((error) => console.warn(`tabraft: Keep writing stays off: ${error.message}`));
     await activity().end(activityId, isElsewhere);
   }
 };
@@ -258,6 +276,7 @@ export const watch = (restore) => {
     later = setTimeout(look, note.atMs + ABANDONED_MS - Date.now());
   };
   const look = () => {
+    unpinIfOver();
     announceWaiting();
     if (isQueued || !read()) return;
     isQueued = true;
@@ -268,6 +287,7 @@ export const watch = (restore) => {
     if (isSimulated()) return;
     await tabraft.ready;
     await learnCluster();
+    isOpenedForNode = Boolean(read()?.progress?.data.tabsFor?.includes(Number(parameter("host"))));
     addEventListener("storage", ({ key }) => key === PREFIX + cluster && look());
     document.addEventListener("visibilitychange", offer);
     offer();

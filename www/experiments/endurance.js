@@ -18,7 +18,7 @@ export const endurance = {
   steps: [
     {
       title: "Write and crash",
-      page: "A tab restarts each crashed node from its disk, because two nodes commit nothing while one is down. A server needs shared storage only to restart on another machine. Only in a cluster with an archive does the page also erase disks.",
+      page: "A tab restarts each crashed node from its disk, because two nodes commit nothing while one is down. A server needs shared storage only to restart on another machine. The page also erases disks, but only in a cluster of its own with an archive.",
       stoppable: true,
       goesOn: true,
       look: async (lab, notify, how) => (await load()).writeAndKill(endurance, lab, /** @type {Tabraft.Notify} */ (notify), /** @type {Tabraft.Stoppable} */ (how)),

@@ -3,6 +3,7 @@
 
 import { PATIENCE_MS, checkMajorityHasData, isSetback, membersOf, ms, restore, restoreIfLost, restoreWithDisks } from "./lab.js";
 import { HEALTHY, firstLack, fits, memberIds, settingsAre } from "./needs.js";
+import { creator } from "./own.js";
 import { hasExpired, runningMs } from "./running_time.js";
 
 /** @typedef {{ target: number, deaths: object[], acknowledged: number }} Figures */
@@ -164,7 +165,7 @@ class Run {
       if (!isAcknowledged && !hasExpired(beganMs, OVERDUE_MS)) continue;
       if (!isAcknowledged) await restoreIfLost(this.#lab);
       const status = await tabraft.status();
-      if ((await tabraft.settings()).archive) this.#lab.memberIds = memberIds(status);
+      if (creator() && (await tabraft.settings()).archive) this.#lab.memberIds = memberIds(status);
       else checkMajorityHasData(status);
       const lack = await firstLack(this.#needs, this.#lab, status);
       const problem = lack?.words ?? (isAcknowledged ? "" : status.nodes.find((node) => node.problem)?.problem ?? "No write is acknowledged.");
@@ -178,7 +179,8 @@ class Run {
 
   /** @param {Tabraft.Status} status */
   async #kill({ nodes, leader }) {
-    const archive = await tabraft.archive();
+    // The disks of a visitor's cluster are never erased.
+    const archive = creator() ? await tabraft.archive() : null;
     if (!this.#round.length) this.#round = ["leader", "follower", "both"].flatMap((kind) => (archive ? [false, true] : [false]).map((wipe) => ({ kind, wipe })));
     const [next] = this.#round.splice(Math.floor(Math.random() * this.#round.length), 1);
     // That call has checked every row.

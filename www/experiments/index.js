@@ -11,11 +11,12 @@ import { firstElection, leaderCrash, pausedLeader, staleLeader } from "./electio
 import { endurance } from "./endurance.js";
 import { sameId } from "./hosts.js";
 import { alone, busyWith, canMove, canTake, cutShort, hasTabs, isBusy, mend, ongoing, waiting, watch, whenLoaded } from "./changes.js";
-import { Guidance, Lab, OWN, isSimulated, mismatch, obstacle, play } from "./lab.js";
+import { Guidance, Lab, isSimulated, mismatch, obstacle, play } from "./lab.js";
 import { restoreAfterSlowWrite } from "./follower.js";
 import { lostQuorum, members } from "./members.js";
+import { OWN, creator, harms } from "./own.js";
 import { figure7, figure8, preVote, splitVote } from "./paper.js";
-import { run } from "./run.js";
+import { cleanUp, run } from "./run.js";
 import { salvage } from "./salvage.js";
 import { compaction, farBehind } from "./snapshots.js";
 import { load } from "./stored.js";
@@ -106,7 +107,12 @@ let requested;
 let saved;
 let ended = Promise.resolve();
 
-const restore = () => restoreAfterSlowWrite(new Lab(new AbortController().signal));
+/** Undoes the changes of an experiment whose tab has ended. */
+const restore = async () => {
+  const lab = new Lab(new AbortController().signal);
+  await restoreAfterSlowWrite(lab);
+  await cleanUp(lab);
+};
 
 /** A step may be waiting for a call, which never ends while simulated time stands still. */
 const letTimePass = () => isBusy() && !isScripted && play().catch((error) => console.warn(`tabraftExperiments: ${error.message}`));
@@ -125,7 +131,7 @@ globalThis.tabraftExperiments = {
       isLesson: clusterName() === lessonCluster(id),
       // So the ones that were added are visible at once.
       basic: !more.some((it) => it.id === id),
-      elsewhere: isMisplaced({ real, speed }) || (destroys && !clusterName().startsWith(OWN)),
+      elsewhere: isMisplaced({ real, speed }) || (destroys && creator() !== id),
       portable,
       scripted,
       stoppable: steps.some((step) => step.stoppable),
@@ -202,10 +208,9 @@ globalThis.tabraftExperiments = {
     // Another page wouldn't know one that was added here.
     if (![...basics, ...more].includes(experiment) || canTake(id)) return undefined;
     const { link, lesson, isLesson, elsewhere } = tabraftExperiments.list().find((it) => it.id === id);
-    const harms = experiment.replaces && hasTabs() && !clusterName().startsWith(OWN);
     // What another experiment leaves behind may not suit this one. A script even leaves its own logs and rules, and stopped time.
     const isTaken = library.some((it) => it.id !== id && clusterName().startsWith(`${OWN}${it.id}-`)) || (isScripted && !experiment.scripted);
-    if (elsewhere || harms || isTaken || (!isBusy() && (await mismatch(experiment, await tabraft.status())))) return `${isLesson ? link : lesson}#start`;
+    if (elsewhere || harms(experiment) || isTaken || (!isBusy() && (await mismatch(experiment, await tabraft.status())))) return `${isLesson ? link : lesson}#start`;
   },
 
   /** The id of the experiment that this tab should continue or start now. The event `tabraftexperiments` tells of changes. */
@@ -241,14 +246,14 @@ const startIfRequested = async () => {
   history.replaceState(history.state, "", location.pathname + location.search);
   // A simulated cluster may stand still.
   await (isSimulated() ? tabraft.ready : new Lab(new AbortController().signal).settled());
-  if (running || !clusterName().startsWith(`${OWN}${id}-`)) return;
+  if (running || !id || creator() !== id) return;
   requested = id;
   dispatchEvent(new Event("tabraftexperiments"));
 };
 
 /** After a reload, a lesson comes back to its step. In a visitor's own cluster, nothing happens without a press. */
 const resume = async () => {
-  const found = clusterName().startsWith(OWN) && (await load("sessionStorage", "experiment"));
+  const found = creator() && (await load("sessionStorage", "experiment"));
   if (!found || found.id !== new URLSearchParams(location.search).get("experiment")) return;
   await mend(restore);
   saved = found;

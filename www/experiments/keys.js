@@ -43,7 +43,7 @@ const entriesOf = (id, from, to) =>
 /** The puts among the last few of those entries, newest first. @param {number} id @param {number} from @param {number} to @returns {Promise<Put[]>} */
 export const putsOf = async (id, from, to) => {
   const entries = await entriesOf(id, Math.max(from, to - NEWEST), to);
-  const puts = entries.filter(({ kind, key }) => kind === "put" && !key?.startsWith("load/"));
+  const puts = entries.filter(({ kind, key }) => kind === "put" && !key?.startsWith("tabraft/"));
   return puts.reverse().map(({ index, key = "", value = "", ignored }) => ({ index, key, value, ignored }));
 };
 

@@ -10,14 +10,15 @@
 //   settings     settings that apply while it runs, as for `tabraft.configure`. Without `rules`, it must work with any
 //   labels       other names of the nodes, from node 1 on, to show beside their logs: ["", "(a)", "(b)"]
 //   destroys     true if the cluster can't be used afterwards: it then runs only in a cluster of its own
-//   replaces     true if it leaves the cluster with other members. A cluster of tabs must then be its own
+//   replaces     true if it leaves the cluster with other members. It then runs only in a cluster of its own, too
 //   durable      true if the results of its steps outlast a restart of the nodes. After a reload, the page then doesn't
 //                repeat them. Steps may keep only JSON in `lab`
 //   real         true if it needs real tabs or their storage, which simulated clusters and rooms don't have
 //   salvages     true if nodes must read each other's disks, which they can't in a room
 //   archive      true if its cluster needs an archive
 //   speed        if it is about single messages: its own cluster is simulated, and time passes this fast there
-//   scripted     true if its steps begin a new simulated run, and move time themselves: see script.js
+//   scripted     true if its steps begin a new simulated run, and move time themselves: see script.js. The simulation
+//                must be its own
 //   portable     true if a paced run goes on in whichever tab of the cluster is in front. Steps may then keep only
 //                JSON in `lab`, and `before` runs in one of the tabs only
 //   steps        in order, each of one of these kinds:
@@ -39,7 +40,8 @@
 //                  `before(lab)` of any step runs first, and must change nothing. The guide shows `ask` only after that
 //                  `needs` of any step is a list of functions of `lab` and `status`; needs.js has the usual ones. They are
 //                  checked before and during the step, and what it sees counts only while all return nothing. Else:
-//                    { words, at, repair() }  the guide shows `words`, and *Do it for me* calls `repair`
+//                    { words, at, repair() }  the guide shows `words`, and *Do it for me* calls `repair`. A run without a
+//                                             person calls it too, unless `isOnRequest` is true
 //                    { words, passes: true }  it goes away by itself
 //                    { words, back }          a result is spoilt, so the run goes back to this step, counted from 0,
 //                                             or with `true` to the start of the current one. `lab` is as it was then
@@ -64,6 +66,7 @@
 //   after(lab)   restores what the experiment changed, however it ended
 
 import { hasTabs, isSimulated } from "./changes.js";
+import { creator, harms } from "./own.js";
 import { hasExpired, runningMs } from "./running_time.js";
 
 export { isSimulated };
@@ -74,9 +77,6 @@ const LOOK_EVERY_MS = 250;
 export const PATIENCE_MS = 30_000;
 /** A node that is starting or being revived counts as stopped after this time. */
 const READY_MS = 2_000;
-
-/** The names of clusters that were made for an experiment begin like this. */
-export const OWN = "try-";
 
 /** How fast time passes for this page's cluster. */
 const speed = async () => (isSimulated() ? (await tabraft.time()).speed : 1);
@@ -353,6 +353,9 @@ const LOST = ["DAMAGED", "FORGOTTEN"];
 
 export const isLost = ({ state, problemCode }) => state === "failed" && LOST.includes(problemCode);
 
+/** No experiment destroys a disk of a visitor's cluster, so it is for the visitor to replace such a node. */
+const isLeftLost = (node) => isLost(node) && !creator();
+
 export const isAsleep = ({ problemCode }) => problemCode === "TAB_ASLEEP";
 
 /** Whether this host of a node has ended: the node doesn't run, or has another host. */
@@ -366,9 +369,9 @@ export const checkMajorityHasData = (status) => {
   if (membersOf(status).filter((node) => !isLost(node) && node.role !== "learner").length < status.quorum) throw new BeyondRepair();
 };
 
-/** Makes new nodes from the archive, if there is one and a majority has lost its data. */
+/** Makes new nodes from the archive, if there is one and a majority has lost its data. A visitor's cluster keeps its members. */
 export const restoreIfLost = async (lab) => {
-  if ((await tabraft.settings()).archive && (await lab.refusal(tabraft.restoreFromArchive())) === "ARCHIVE_LOST") throw new BeyondRepair();
+  if (creator() && (await tabraft.settings()).archive && (await lab.refusal(tabraft.restoreFromArchive())) === "ARCHIVE_LOST") throw new BeyondRepair();
 };
 
 /** Repeats a call while it times out, because another tab is busy. @param {Lab} lab @param {() => Promise<unknown>} call */
@@ -377,7 +380,7 @@ export const retryOnTimeout = (lab, call) => {
   return lab.until("a tab does not answer", succeeds);
 };
 
-/** Heals all links, starts all members that don't run, and replaces those whose data is lost. */
+/** Heals all links, and starts all members that don't run. In a lesson's own cluster, it also replaces those whose data is lost. */
 export const restore = async (lab) => {
   if ((await tabraft.settings()).archive && (await tabraft.archive()).state === "broken") await tabraft.repairArchive();
   await restoreIfLost(lab);
@@ -388,7 +391,7 @@ export const restore = async (lab) => {
     if ((await tabraft.links()).length) await retryOnTimeout(lab, () => tabraft.heal());
     if (isSimulated() && (await tabraft.time()).violation) return true;
     let isNews = false;
-    for (const { id, state } of membersOf(status).filter((node) => !isAsleep(node))) {
+    for (const { id, state } of membersOf(status).filter((node) => !isAsleep(node) && !isLeftLost(node))) {
       // A node that is being stopped still counts as running. `start` waits for its end.
       const code = await lab.refusal(state === "paused" ? tabraft.resume(id) : tabraft.start(id));
       // Another tab, or revival, may have started it first.
@@ -400,9 +403,9 @@ export const restore = async (lab) => {
     const lost = membersOf(now).find(isLost);
     if (lost) {
       checkMajorityHasData(now);
-      await lab.refusal(tabraft.replace(lost.id));
+      if (creator()) await lab.refusal(tabraft.replace(lost.id));
     }
-    return !isNews && (isSettled(status) || (await tabraft.loadFigures())?.running);
+    return !isNews && (isSettled({ ...status, nodes: status.nodes.filter((node) => !isLeftLost(node)) }) || (await tabraft.loadFigures())?.running);
   });
 };
 
@@ -416,13 +419,17 @@ export const restoreWithDisks = async (lab) => {
 };
 
 /** Why an experiment needs another kind of cluster, if it does. */
-export const mismatch = async ({ nodes: wanted, orMore, destroys, replaces, real, salvages, scripted, archive }, status) => {
-  if (scripted) return !isSimulated() && "This experiment needs a simulated cluster.";
+export const mismatch = async (experiment, status) => {
+  const { nodes: wanted, orMore, destroys, real, salvages, scripted, archive } = experiment;
+  if (scripted && !isSimulated()) return "This experiment needs a simulated cluster.";
   if (salvages && !hasTabs() && !isSimulated()) return "Devices can't read each other's disks.";
   if (real && !hasTabs()) return "This experiment needs real tabs.";
   if (archive && !(await tabraft.settings()).archive) return "This experiment needs a cluster with an archive.";
-  if (destroys && !status.cluster.startsWith(OWN)) return "This experiment ruins its cluster.";
-  if (replaces && hasTabs() && !status.cluster.startsWith(OWN)) return "This experiment replaces members, so it needs a cluster of its own.";
+  if (harms(experiment)) {
+    const harm = scripted ? "begins the simulation again" : destroys ? "ruins its cluster" : "replaces members";
+    return `This experiment ${harm}, so it needs a cluster of its own.`;
+  }
+  if (scripted) return false;
   const { length } = membersOf(status);
   return (orMore ? length < wanted : length !== wanted) && `This experiment needs ${orMore ? "at least " : ""}${wanted} nodes, not ${length}.`;
 };

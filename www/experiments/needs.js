@@ -2,6 +2,7 @@
 
 import { CLEAR_LINKS } from "./conditions.js";
 import { checkMajorityHasData, hasEnded, isAsleep, isLost, isSimulated, leaderOf, membersOf, nodeOf } from "./lab.js";
+import { creator } from "./own.js";
 
 /** @typedef {Tabraft.Need} Need */
 /** @typedef {(lab: Tabraft.Lab, node: Tabraft.NodeStatus, status: Tabraft.Status) => unknown} Exception */
@@ -11,6 +12,9 @@ const members = membersOf;
 
 /** @param {Tabraft.Status} status */
 export const memberIds = (status) => members(status).map(({ id }) => id).join();
+
+/** A repair that changes the members. In a visitor's cluster, it waits for a press. @param {() => unknown} repair */
+const ofMembers = (repair) => ({ repair, isOnRequest: !creator() });
 
 /** Steps count nodes and remember their ids. @type {Need} */
 const sameMembers = (lab, status) =>
@@ -42,7 +46,7 @@ const nodesRun = (down) => (lab, status) => {
   if (!node) return;
   const { id, state } = node;
   if (node === lost) {
-    return { words: `Click node ${id}, then press “Replace it with a new node”.`, at: `replace-${id} confirm-replace-${id}`, repair: () => tabraft.replace(id) };
+    return { words: `Click node ${id}, then press “Replace it with a new node”.`, at: `replace-${id} confirm-replace-${id}`, ...ofMembers(() => tabraft.replace(id)) };
   }
   const words = `This step needs node ${id}. Click it, then press`;
   return state === "paused"
@@ -86,10 +90,10 @@ export const ended = (name) => (lab, node) => node.id === lab[name]?.id && node.
 export const fits = ({ nodes, orMore }) => (_, status) => {
   const all = members(status);
   const words = `The experiment needs ${nodes} nodes, not ${all.length}.`;
-  if (all.length > nodes && !orMore) return { words: `${words} Remove one.`, repair: () => tabraft.removeNode(all[all.length - 1].id) };
+  if (all.length > nodes && !orMore) return { words: `${words} Remove one.`, ...ofMembers(() => tabraft.removeNode(all[all.length - 1].id)) };
   const id = all.find(({ role }) => role === "learner")?.id;
-  if (id) return { words: `Node ${id} has no vote. Click it, then press “Promote it to a voter”.`, at: `promote-${id}`, repair: () => tabraft.promote(id) };
-  return all.length < nodes && { words: `${words} Add one.`, at: "add-node", repair: () => tabraft.addNode() };
+  if (id) return { words: `Node ${id} has no vote. Click it, then press “Promote it to a voter”.`, at: `promote-${id}`, ...ofMembers(() => tabraft.promote(id)) };
+  return all.length < nodes && { words: `${words} Add one.`, at: "add-node", ...ofMembers(() => tabraft.addNode()) };
 };
 
 /** The page's labels of the settings that experiments change. @type {Record<string, string>} */

@@ -3,7 +3,8 @@
 import { Moved, noteDurably } from "./changes.js";
 import { CLEAR_LINKS, Conditions } from "./conditions.js";
 import { hideInside, showInside } from "./inside.js";
-import { Astray, EVERY_MS, Lab, OWN, forgetRequest, isSetback, isSimulated, leaderOf, noticeOf, obstacle, play, retryOnTimeout, sleep, valueOf } from "./lab.js";
+import { Astray, EVERY_MS, Lab, forgetRequest, isSetback, isSimulated, leaderOf, noticeOf, obstacle, play, retryOnTimeout, sleep, valueOf } from "./lab.js";
+import { creator } from "./own.js";
 import { Attempt } from "./step.js";
 import { save } from "./stored.js";
 import { deleteOwn, timeWrite } from "./writes.js";
@@ -41,9 +42,10 @@ class WritingLab extends Lab {
 }
 
 /** Deletes the page's keys from a visitor's cluster. If that fails, they stay until the next experiment ends. @param {Tabraft.Lab} lab */
-const cleanUp = async (lab) => {
-  const status = await lab.status();
-  if (isSimulated() || status.cluster.startsWith(OWN) || !leaderOf(status)) return;
+export const cleanUp = async (lab) => {
+  if (creator() || !leaderOf(await lab.status())) return;
+  // While simulated time stands still, no call ends.
+  if (isSimulated() && !(await tabraft.time()).plays) return;
   await deleteOwn(lab).catch((error) => console.warn(`tabraft: an experiment's keys could not be deleted: ${error.message}`));
 };
 

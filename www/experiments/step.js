@@ -94,7 +94,7 @@ export class Attempt {
       before = lack.words;
       if (isNew) continue;
       if (lack.back !== undefined) throw new Astray(lack.words, lack.back);
-      if (!lack.repair || !(how.byItself || guidance.wantsHelp)) {
+      if (!lack.repair || !((how.byItself && !lack.isOnRequest) || guidance.wantsHelp)) {
         this.#say(lack.words, lack.at, !lack.passes);
         continue;
       }

@@ -38,6 +38,12 @@ const nextToMove = (lab, status) => {
   return [...homeless(status), ...sharing(status)].sort((a, b) => rank(a) - rank(b))[0]?.id;
 };
 
+/** Chooses the node for the next tab. See `tabsFor` in changes.js. @param {Tabraft.Lab} lab @param {Tabraft.Status} status */
+const planMove = (lab, status) => {
+  lab.moving = nextToMove(lab, status);
+  if (lab.moving) lab.tabsFor = [...new Set([...(lab.tabsFor ?? []), lab.moving])];
+};
+
 /** The address of a tab for this node. @param {number} id */
 const addressOf = (id) => {
   const url = new URL(location.href);
@@ -64,7 +70,7 @@ const spread = {
   why: "Nodes that share a tab crash together. In its own tab, each can fail alone, like a server.",
   before: async (lab) => {
     lab.led = opening = undefined;
-    lab.moving = nextToMove(lab, await lab.status());
+    planMove(lab, await lab.status());
   },
   act: async (lab, { byItself }) => {
     if (byItself) {
@@ -83,7 +89,7 @@ const spread = {
     }
   },
   seen: (lab, status) => {
-    lab.moving = nextToMove(lab, status);
+    planMove(lab, status);
     lab.size = members(status).length;
     return !lab.moving && leaderOf(status) && `${lab.size} nodes got ${lab.size} tabs.`;
   },

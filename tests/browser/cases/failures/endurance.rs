@@ -129,9 +129,11 @@ pub async fn endurance_reports_losses(case: &Case) -> Result<()> {
     Ok(())
 }
 
-/// A round of six kills also wipes the leader, the follower and both.
+/// A round of six kills also wipes the leader, the follower and both, if the cluster was created for the run.
 pub async fn endurance_with_an_archive(case: &Case) -> Result<()> {
-    let tab = case.open_healthy(2, "&archive=on").await?;
+    let link = "?cluster=try-endurance-lesson&nodes=2&archive=on&experiment=endurance";
+    let tab = case.open_at(&case.server.page(link)).await?;
+    tab.healthy(2).await?;
     let (held, figures): (Vec<bool>, Figures) =
         serde_json::from_value(tab.begin(RUN, json!(6)).await?.outcome(WHOLE).await?)?;
     ensure!(

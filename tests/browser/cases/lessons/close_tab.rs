@@ -214,6 +214,64 @@ pub async fn tour_takes_at_most_ten_presses(case: &Case) -> Result<()> {
     tab.until("location.search.includes('story=raft')").await
 }
 
+/// Lets the page take each step of the tour, and leaves the tour in the last tab that it has opened. Returns that tab.
+pub async fn take_tour(case: &Case, first: &Tab) -> Result<Tab> {
+    let help_to_write = async |tab: &Tab| {
+        tab.until(ASKS_FOR_PUT).await?;
+        tab.press("help-it").await?;
+        tab.until(EXPLAINS).await?;
+        tab.press("next-it").await
+    };
+    first.press("guide-me").await?;
+    help_to_write(first).await?;
+    let tab = open_tab(case, &open_tab(case, first).await?).await?;
+    tab.until(ASKS_TO_CLOSE).await?;
+    let leader = tab.status().await?.leader;
+    tab.press(&format!("close-tab-{leader}")).await?;
+    tab.until(EXPLAINS).await?;
+    tab.press("next-it").await?;
+    help_to_write(&tab).await?;
+    holds(&tab).await?;
+    tab.press("guide-back").await?;
+    Ok(tab)
+}
+
+/// After the tour, its tabs are ordinary ones. Each can run the whole cluster when it is the only one left.
+pub async fn tour_leaves_a_healthy_cluster(case: &Case) -> Result<()> {
+    let first = case.open("main", "").await?;
+    first.healthy(3).await?;
+    first.press("keep-writing").await?;
+    first.claims("counter", "on=true").await?;
+    let tab = take_tour(case, &first).await?;
+    tab.until("!location.search.includes('host=')").await?;
+    tab.healthy(3).await?;
+    tab.claims("counter", "on=true").await?;
+    let left = tab.call("scan", json!(["experiment/"])).await?;
+    ensure!(left == json!([]), "the tour has left {left}");
+    tab.reload().await?;
+    tab.healthy(3).await?;
+    let status = tab.status().await?;
+    let other = status.nodes.iter().find(|node| !node.here);
+    tab.call("closeTab", json!([other.context("no other tab")?.id]))
+        .await?;
+    tab.reload().await?;
+    tab.healthy(3).await.map(drop)
+}
+
+/// On a phone, another experiment takes the place of the tour.
+pub async fn tour_on_a_phone_earns_its_tick(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.on_screen(Screen::new(390, 664, false)).await?;
+    tab.with_fingers().await?;
+    tab.press("guide-me").await?;
+    tab.until("the('lesson')?.dataset.experiment === 'leader-crash'")
+        .await?;
+    super::course::finish(&tab, "the tour").await?;
+    tab.press("experiments").await?;
+    tab.until("the('experiment-close-tab')?.closest('.done')")
+        .await
+}
+
 /// The × of a crashed node's tab also works in a tab that was opened after the crash.
 pub async fn close_the_tab_of_a_crashed_node(case: &Case) -> Result<()> {
     let first = case.open("main", "&host=1&revive=manual").await?;

@@ -82,7 +82,7 @@ pub async fn whole_course(case: &Case) -> Result<()> {
     Ok(())
 }
 
-async fn finish(tab: &Tab, lesson: &str) -> Result<()> {
+pub async fn finish(tab: &Tab, lesson: &str) -> Result<()> {
     let refusal = eventually(lesson, LESSON, async || {
         let says: String = tab.query(PRESS).await?;
         ensure!(says.is_empty() || says.starts_with("refused"), "{says}");

@@ -99,7 +99,9 @@ pub async fn experiments_keep_the_rules(case: &Case) -> Result<()> {
     tab.until("the('lesson').querySelector('a').search.includes('rules=paper')")
         .await?;
 
-    let tab = case.open("other", "&engine=sim&tick_ms=70").await?;
+    let tab = case
+        .open("other", "&engine=sim&tick_ms=70&experiment=figure-7")
+        .await?;
     let before = tab.settings().await?;
     begin(&tab, "figure-7").await?;
     announces(&tab, 0).await?;

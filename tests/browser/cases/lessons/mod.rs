@@ -23,6 +23,11 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, guided::an_experiment_begins_without_a_request),
     entry!(CHROMIUM, guided::learn),
     entry!(CHROMIUM, visitor_data::visitor_data_is_kept).waiting(),
+    entry!(CHROMIUM, visitor_data::lessons_ruin_only_their_own_clusters).quick(),
+    entry!(
+        CHROMIUM,
+        visitor_data::lesson_leaves_a_lost_node_to_the_visitor
+    ),
     entry!(CHROMIUM, quick_visitor::quick_visitor_begins_the_tour).quick(),
     entry!(CHROMIUM, quick_visitor::quick_visitor_takes_lessons),
     entry!(CHROMIUM, course::whole_course).quick(),
@@ -34,6 +39,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, wrong_steps::experiments_gone_astray),
     entry!(CHROMIUM, wrong_steps::wrong_tab_closed),
     entry!(CHROMIUM, close_tab::tour_takes_at_most_ten_presses),
+    entry!(CHROMIUM, close_tab::tour_leaves_a_healthy_cluster),
+    entry!(CHROMIUM, close_tab::tour_on_a_phone_earns_its_tick),
     entry!(CHROMIUM, close_tab::close_the_tab_of_a_crashed_node),
     entry!(CHROMIUM, close_tab::nodes_end_together_with_their_tab),
     entry!(CHROMIUM, wrong_steps::first_button_on_a_phone),

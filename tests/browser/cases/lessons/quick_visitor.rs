@@ -7,7 +7,7 @@ use super::experiments::WHOLE;
 /// Takes a lesson in a new cluster, and checks how many of its steps the script took at once.
 async fn take_at_once(case: &Case, id: &str, nodes: usize, steps: usize) -> Result<Tab> {
     // A lesson that changes the members starts only in a cluster that was made for it.
-    let query = format!("?cluster=try-{id}&nodes={nodes}&experiment={id}");
+    let query = format!("?cluster=try-{id}-lesson&nodes={nodes}&experiment={id}");
     let tab = case.open_at(&case.server.page(&query)).await?;
     tab.healthy(nodes).await?;
     tab.until("the('let-me') && !the('let-me').ariaDisabled")

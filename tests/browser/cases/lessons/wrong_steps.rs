@@ -320,7 +320,9 @@ pub async fn step_is_not_offered_early(case: &Case) -> Result<()> {
 
 /// A script's question is about the state that its last step left. The guide says when that is gone.
 pub async fn script_is_overtaken(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&logs=1-1-1-1-1").await?;
+    let tab = case
+        .open("main", "&logs=1-1-1-1-1&experiment=figure-8")
+        .await?;
     begin(&tab, "figure-8").await?;
     announces(&tab, 0).await?;
     tab.press("next-it").await?;
@@ -338,7 +340,9 @@ pub async fn script_is_overtaken(case: &Case) -> Result<()> {
 
 /// A script that has to begin again takes only the steps that lead to the next one. Earlier calls don't go on in the new run.
 pub async fn script_begins_again(case: &Case) -> Result<()> {
-    let tab = case.open("main", "&engine=sim&nodes=7").await?;
+    let tab = case
+        .open("main", "&engine=sim&nodes=7&experiment=figure-7")
+        .await?;
     let run = "let added;
         const tell = (step, state) => {
             if (step === 1 && state === 'done') added = tabraft.addNode().catch((error) => error.code);

@@ -188,6 +188,9 @@ pub async fn room_experiments(case: &Case) -> Result<()> {
             let wrong = teacher.begin(run, json!(id)).await?.outcome(2 * SOON).await;
             ensure!(wrong.as_ref().is_ok_and(|it| *it == json!([])), "{id}: {wrong:?}");
         }
+        let replace = "return tabraftExperiments.run('members').catch(({ message }) => message)";
+        let refusal = teacher.begin(replace, json!(null)).await?.outcome(2 * SOON).await?;
+        ensure!(refusal.to_string().contains("a cluster of its own"), "{refusal}");
         teacher.reveal("room-url").await?;
         teacher.bring_axe().await?;
         let violations = teacher.violations().await?;

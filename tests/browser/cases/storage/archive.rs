@@ -230,7 +230,11 @@ pub async fn archive_long(case: &Case) -> Result<()> {
 /// Makes the manual's picture of a restore.
 pub async fn pictures_of_the_archive(case: &Case) -> Result<()> {
     let tab = case
-        .open_at(&case.server.page("?cluster=try-pair&nodes=2&archive=on"))
+        .open_at(
+            &case
+                .server
+                .page("?cluster=try-both-disks-lesson&nodes=2&archive=on&experiment=both-disks"),
+        )
         .await?;
     tab.on_screen(Screen::new(1280, 720, false)).await?;
     tab.healthy(2).await?;

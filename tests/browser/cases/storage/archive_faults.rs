@@ -22,7 +22,10 @@ const CHANGE_WAL: &str = "const changeWal = async (disk, change) => {
 
 /// The leader's own check of a large archive is a minute away.
 pub async fn archive_is_checked_before_a_wipe(case: &Case) -> Result<()> {
-    let tab = case.open_healthy(2, ON).await?;
+    // The run erases disks only in a cluster of its own.
+    let link = format!("?cluster=try-endurance-lesson&nodes=2{ON}&experiment=endurance");
+    let tab = case.open_at(&case.server.page(&link)).await?;
+    tab.healthy(2).await?;
     tab.execute("await tabraft.put('large', 'x'.repeat(1 << 20))")
         .await?;
     tab.execute(&format!(

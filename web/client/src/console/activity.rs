@@ -76,6 +76,18 @@ pub fn install(api: &Api) {
         ledger::change(&me.peers.page.name, identity, &note).await?;
         Ok(JsValue::UNDEFINED)
     });
+    // Returns whether *Keep writing* was on before.
+    api.add_for_nodes("keepWriting", |me, args| async move {
+        let (was_on, is_on) = (me.counter.is_on(), args.0.get(0).is_truthy());
+        if was_on != is_on {
+            me.counter.switch(is_on).await?;
+        }
+        Ok(was_on.into())
+    });
+    api.add_for_nodes("unpin", |me, _| async move {
+        me.windows.unpin();
+        Ok(JsValue::UNDEFINED)
+    });
     api.add("noted", |me, _| async move {
         plain(&ledger::read::<Experiment>(&me.page.name).await?.title)
     });

@@ -4,7 +4,7 @@
 //! - [`saved_file`]: a file that the user chose; [`linked_file`]: one that the URL names
 //! - [`stored_data`]: everything that tabraft stores in this browser, and its deletion
 //! - `lost_cluster`, `reload`: what it remembers of clusters and of the nodes that it hosted
-//! - `experiment_note`: which experiment has yet to undo its changes
+//! - `experiment_note`: which experiment has yet to undo its changes; [`lesson_cluster`]: which clusters lessons have created
 //! - [`download`]: a file to save; [`window`]: its events, and loading the page again; `popup`: small windows
 
 pub mod address;
@@ -14,6 +14,7 @@ pub(crate) mod experiment_note;
 pub mod files;
 pub mod home;
 pub(crate) mod json;
+pub mod lesson_cluster;
 pub mod linked_file;
 pub(crate) mod lost_cluster;
 pub(crate) mod popup;

@@ -45,6 +45,11 @@ pub mod local {
         of_cluster(cluster) + "settings"
     }
 
+    /// The id of the experiment whose link has created the cluster. `www/experiments` reads it.
+    pub fn creator(cluster: &str) -> String {
+        of_cluster(cluster) + "creator"
+    }
+
     /// The pairs that `www/experiments` has written.
     pub fn written(cluster: &str) -> String {
         format!("tabraft.written/{cluster}")

@@ -93,7 +93,7 @@ pub fn Column(
                         selection.ask(index);
                     }
                 />
-                {capabilities.disks.then(|| view! { <Counter client shown ledger summary is_guided=guide.runs /> })}
+                {capabilities.disks.then(|| view! { <Counter client shown ledger summary /> })}
                 <RecentKeys shown source=keys list />
                 <Verdict shown verdict=reports.verdict ledger />
             </div>

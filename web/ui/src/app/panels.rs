@@ -48,7 +48,7 @@ pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) 
             Panel::Measure => {
                 return view! {
                     <Measure measuring player time speed=reports.measured ledger=live.ledger>
-                        <Counter client shown ledger=live.ledger summary is_guided=guide.runs />
+                        <Counter client shown ledger=live.ledger summary />
                     </Measure>
                 }
                 .into_any();

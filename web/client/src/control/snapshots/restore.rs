@@ -9,7 +9,7 @@ use web_sys::Blob;
 use crate::control::Control;
 use crate::keeping;
 use crate::page::saved_file::{self, bad_file};
-use crate::page::{address, clusters, lost_cluster, stored_settings};
+use crate::page::{address, clusters, lesson_cluster, lost_cluster, stored_settings};
 use model::api::status::NODES_MAX;
 use model::settings::cluster_name;
 use model::{ApiError, Change, Restored};
@@ -69,6 +69,7 @@ impl Control {
                 registry::vacate(&cluster).await?;
                 clusters::forget_experiments(&cluster);
             }
+            lesson_cluster::set_creator(&cluster, None);
             registry::create_restored(&cluster, nodes, archive, &backup, progress).await
         };
         let record = if is_taken && cluster == page.name {

@@ -159,6 +159,14 @@ impl Windows {
         }
     }
 
+    /// Removes `host` from this tab's URL, or in a node's view as soon as that view is left. Its nodes keep running here.
+    pub(crate) fn unpin(&self) {
+        match self.own() {
+            Some(_) => self.pinned_before.set(Some(Vec::new())),
+            None => self.local.set_pinned(&[]),
+        }
+    }
+
     fn set_view(&'static self, view: View) {
         self.peers
             .page

@@ -13,7 +13,7 @@ use crate::control::Control;
 use crate::control::backend::Backend;
 use crate::data::Data;
 use crate::error::warn_if_failed;
-use crate::page::{address, lost_cluster, popup, reload, stored_data};
+use crate::page::{address, lesson_cluster, lost_cluster, popup, reload, stored_data};
 use crate::state::PageState;
 use crate::state::capabilities::{Capabilities, Words};
 use crate::tabs::tab_name;
@@ -104,6 +104,7 @@ impl TabCluster {
     async fn join_tabs(&self) -> Result<(), ApiError> {
         let (control, peers, page) = (self.control, self.control.peers, self.control.peers.page);
         let former = reload::hosted_before(&page.name);
+        lesson_cluster::note_if_new(page).await;
         let record =
             registry::open_or_create(&page.name, page.settings().nodes, page.settings().archive);
         let (record, tab_name) = join(record, tab_name::claim(&page.name, &former.tab)).await;

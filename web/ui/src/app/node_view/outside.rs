@@ -123,7 +123,7 @@ pub fn Outside(
             </div>
             <ActionMessage action hook="outside-told" />
             <div class="outside-buttons">
-                <Counter client shown ledger summary is_guided=RwSignal::new(false) />
+                <Counter client shown ledger summary />
                 <Show when=move || opens_windows.get()>
                     <BringBack controls action hook="outside-bring-back" />
                 </Show>

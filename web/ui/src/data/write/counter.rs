@@ -10,14 +10,12 @@ use model::label;
 use view_model::counter::{Doubt, Verdict, bars, details, remark, total};
 use view_model::summary::{Help, Summary};
 
-/// `is_guided` says whether an experiment runs. It needs the log for itself.
 #[component]
 pub fn Counter(
     client: Client,
     shown: Shown,
     ledger: RwSignal<Ledger>,
     summary: Memo<Summary>,
-    is_guided: RwSignal<bool>,
 ) -> impl IntoView {
     let action = ActionStatus::passing();
     let is_on = Memo::new(move |_| ledger.read().is_on);
@@ -27,11 +25,6 @@ pub fn Counter(
             Ok(String::new())
         })
     };
-    Effect::new(move |_| {
-        if is_guided.get() && is_on.get_untracked() {
-            switch(false);
-        }
-    });
     let doubt = Memo::new(move |last: Option<&Doubt>| {
         let is_majority_lost =
             matches!(summary.read().help, Some(Help::Continue(_) | Help::Restore));

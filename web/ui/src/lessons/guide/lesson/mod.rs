@@ -67,6 +67,11 @@ pub fn Lesson(
     ));
     if is_substitute {
         finished::mark(&local::passed(&name.read_value()));
+        Effect::new(move |_| {
+            if phase.get() == Phase::Over {
+                finished::mark(&local::finished_experiment(tour::WITH_TABS));
+            }
+        });
     }
     let course = Place::of(move || name.get_value());
     let skip = move || {
