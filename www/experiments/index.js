@@ -131,7 +131,8 @@ globalThis.tabraftExperiments = {
       isLesson: clusterName() === lessonCluster(id),
       // So the ones that were added are visible at once.
       basic: !more.some((it) => it.id === id),
-      elsewhere: isMisplaced({ real, speed }) || (destroys && creator() !== id),
+      // The list is read before the cluster exists, so only its name is known. `startLink` has the last word.
+      elsewhere: isMisplaced({ real, speed }) || (destroys && !clusterName().startsWith(`${OWN}${id}-`)),
       portable,
       scripted,
       stoppable: steps.some((step) => step.stoppable),
@@ -210,7 +211,7 @@ globalThis.tabraftExperiments = {
     const { link, lesson, isLesson, elsewhere } = tabraftExperiments.list().find((it) => it.id === id);
     // What another experiment leaves behind may not suit this one. A script even leaves its own logs and rules, and stopped time.
     const isTaken = library.some((it) => it.id !== id && clusterName().startsWith(`${OWN}${it.id}-`)) || (isScripted && !experiment.scripted);
-    if (elsewhere || harms(experiment) || isTaken || (!isBusy() && (await mismatch(experiment, await tabraft.status())))) return `${isLesson ? link : lesson}#start`;
+    if (elsewhere || isTaken || (isBusy() ? harms(experiment) : await mismatch(experiment, await tabraft.status()))) return `${isLesson ? link : lesson}#start`;
   },
 
   /** The id of the experiment that this tab should continue or start now. The event `tabraftexperiments` tells of changes. */

@@ -23,7 +23,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, guided::an_experiment_begins_without_a_request),
     entry!(CHROMIUM, guided::learn),
     entry!(CHROMIUM, visitor_data::visitor_data_is_kept).waiting(),
-    entry!(CHROMIUM, visitor_data::lessons_ruin_only_their_own_clusters).quick(),
+    entry!(CHROMIUM, visitor_data::lessons_ruin_only_their_own_clusters),
     entry!(
         CHROMIUM,
         visitor_data::lesson_leaves_a_lost_node_to_the_visitor

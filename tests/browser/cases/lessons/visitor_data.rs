@@ -99,7 +99,7 @@ async fn measurements_and_loads(tab: &Tab, before: &Value) -> Result<()> {
 }
 
 async fn keep_writing_and_tour(case: &Case, tab: &Tab, before: &Value) -> Result<()> {
-    // The list of results has taken the place of the tour's button.
+    // The lessons have left a node's panel open, which hides the tour's button.
     tab.reload().await?;
     tab.healthy(3).await?;
     tab.press("keep-writing").await?;
