@@ -16,13 +16,23 @@ pub fn is_test_key(key: &str) -> bool {
     key.starts_with(LOAD) || key.starts_with(BENCH)
 }
 
-/// Some of a node's other keys. A scan has no way to skip the test keys.
+/// Some of a node's other keys: the last written ones, and then the first by name.
 pub fn others(node: &Node) -> Vec<String> {
-    node.store()
-        .last_written_first()
-        .map(|(key, _)| key)
-        .filter(|key| !is_test_key(key))
-        .take(OTHERS_MAX)
-        .cloned()
-        .collect()
+    let store = node.store();
+    let is_other = |(key, _): &(&String, _)| !is_test_key(key);
+    // Going through 100,000 test keys would hold up the node. So this jumps over them: `0` is the character after `/`.
+    let by_name = ["", "tabraft/bench0", "tabraft/load0"]
+        .into_iter()
+        .flat_map(|start| store.pairs_from(start).take_while(is_other));
+    let newest = store.last_written_first().take(OTHERS_MAX).filter(is_other);
+    let mut keys = Vec::new();
+    for (key, _) in newest.chain(by_name) {
+        if keys.len() == OTHERS_MAX {
+            break;
+        }
+        if !keys.contains(key) {
+            keys.push(key.clone());
+        }
+    }
+    keys
 }
