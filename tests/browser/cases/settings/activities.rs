@@ -274,7 +274,7 @@ pub async fn test_keys_come_last(case: &Case) -> Result<()> {
     tab.call("bench", json!([{ "ops": 300, "floor": false }]))
         .await?;
     tab.reload().await?;
-    tab.until("/^bench\\/1.*zebra.*tabraft\\/bench\\/\\d/.test(the('recent-keys').textContent)")
+    tab.until("/^zebra.*bench\\/1 .*tabraft\\/bench\\/\\d/.test(the('recent-keys').textContent)")
         .await?;
     tab.press("delete-test-keys").await?;
     tab.until("(await tabraft.scan('')).length === 2 && !the('delete-test-keys')")
