@@ -169,7 +169,9 @@ pub async fn experiments_get_their_cluster(case: &Case) -> Result<()> {
 }
 
 pub async fn lesson_leads_home(case: &Case) -> Result<()> {
-    let tab = case.open_healthy(3, "").await?;
+    // The clusters of lessons have such names, too.
+    let tab = case.open_at(&case.server.page("?cluster=try-1")).await?;
+    tab.healthy(3).await?;
     tab.put("x", "mine").await?;
     for button in [
         "experiments",

@@ -9,14 +9,12 @@ use storage::registry;
 /// How the names begin that links to lessons give their clusters, as `OWN` in `own.js` says.
 const PREFIX: &str = "try-";
 
-/// Whether a lesson has created this page's cluster, or has opened it again.
-pub fn is_open(page: &PageState) -> bool {
-    let creator = || {
-        web_storage::local()?
-            .get_item(&local::creator(&page.name))
-            .ok()?
-    };
-    linked_experiment(page).or_else(creator).is_some()
+/// Whether lessons use this cluster, so that it isn't the one to which they lead back. Earlier builds didn't record who had
+/// created the clusters of the course, so their names count, too.
+pub fn is_for_lessons(cluster: &str) -> bool {
+    let creator = web_storage::local().map(|storage| storage.get_item(&local::creator(cluster)));
+    matches!(creator, Some(Ok(Some(_))))
+        || cluster.starts_with(PREFIX) && cluster.ends_with("-lesson")
 }
 
 /// Call this before the cluster is opened. An existing cluster never becomes a lesson's.

@@ -12,10 +12,9 @@ use super::GuideState;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use browser::frame::is_framed;
+use client::page::lesson_cluster::is_for_lessons;
 use client::page::{clusters, home};
 
-/// The clusters of experiments have names that begin with this, as `OWN` in `lab.js` says.
-const OF_EXPERIMENT: &str = "try-";
 const DOUBLE_CLICK_MS: u32 = 500;
 
 thread_local! {
@@ -81,7 +80,7 @@ pub fn open_lesson(address: String, client: Client, shown: Shown) {
 
 fn remember_home(client: Client, shown: Shown) {
     if shown.capabilities.disks
-        && !untrack(|| shown.status(|status| status.cluster.starts_with(OF_EXPERIMENT)))
+        && !untrack(|| shown.status(|status| is_for_lessons(&status.cluster)))
     {
         if let Ok(control) = client.cluster().control() {
             control.settings.adopt_address();
