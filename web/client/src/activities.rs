@@ -15,7 +15,7 @@ use wasm_bindgen_futures::spawn_local;
 use crate::control::Control;
 use crate::page::experiment_note::unfinished_experiment;
 use crate::state::PageState;
-use browser::clock::{wall_ms, within};
+use browser::clock::{cluster_ms, wall_ms, within};
 use browser::lock::{self, Held, LockState, Mode};
 use model::api::speed::Disturbance;
 use model::protocol::names::{self, TabId};
@@ -290,7 +290,11 @@ impl Drop for Guard {
             Some((control, activity)) if self.has_moved.get() => {
                 control.settings.end_with_lock(activity)
             }
-            _ => _ = self.activities.publish(Message::Ended(self.id.clone())),
+            _ => {
+                _ = self
+                    .activities
+                    .publish(Message::Ended(self.id.clone(), Some(cluster_ms())))
+            }
         }
     }
 }

@@ -410,3 +410,40 @@ pub async fn the_list_fits_every_screen(case: &Case) -> Result<()> {
     }
     Ok(())
 }
+
+/// A node fails while its tab is busy. The rows have the order and the meaning that they would have had otherwise.
+pub async fn a_failure_in_a_busy_tab_is_no_failed_start(case: &Case) -> Result<()> {
+    let host = case.open_healthy(3, "&tick_ms=200&revive=manual").await?;
+    let other = case
+        .open("main", "&host=none&tick_ms=200&revive=manual")
+        .await?;
+    let follower = other.healthy(3).await? % 3 + 1;
+    other.put("k", "1").await?;
+    let write = "new BroadcastChannel('busy').onmessage = () => tabraft.put('k', '2')";
+    other.execute(write).await?;
+    let fill_disk = format!("await tabraft.disk({follower}, {{ full: true }}); {BUSY}");
+    host.execute(&fill_disk).await?;
+    let failed = format!("Node {follower} failed.");
+    lists(&host, &["was filled up", &failed]).await?;
+    host.picture("results-busy-failure").await?;
+    lists(&other, &["was filled up", &failed]).await.map(drop)
+}
+
+/// Tells the other tabs, and then blocks this one for 8 seconds.
+const BUSY: &str = "new BroadcastChannel('busy').postMessage(0);
+    for (const end = Date.now() + 8_000; Date.now() < end; );";
+
+/// Another tab ends its measurement by changing a setting, and crashes a node while this one is busy. Both tabs have the same rows.
+pub async fn a_busy_tab_lists_a_measurement_like_the_others(case: &Case) -> Result<()> {
+    let (host, busy) = case.open_with_client().await?;
+    let measure = "new BroadcastChannel('busy').onmessage = () => tabraft.configure({ salvage: false });
+        tabraft.measure({ fault: 'none', trials: 100 }).catch(() => {}).then(() => tabraft.crash(args))";
+    host.run(measure, json!(host.healthy(3).await? % 3 + 1))
+        .await?;
+    lists(&busy, &["is running"]).await?;
+    busy.execute(BUSY).await?;
+    let own = lists(&host, &["A measurement ran for", "switched off", "crashed"]).await?;
+    let (title, _) = own[0].text.split_once('.').context("no title")?;
+    lists(&busy, &[title, "switched off", "crashed"]).await?;
+    busy.picture("results-busy-measurement").await
+}

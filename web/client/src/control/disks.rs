@@ -5,7 +5,7 @@ use super::nodes::Nodes;
 use super::peers::Peers;
 use crate::tabs::CALL_TIMEOUT_MS;
 use crate::workers::reader::Reader;
-use browser::clock::within;
+use browser::clock::{cluster_ms, within};
 use model::archive::ARCHIVE;
 use model::protocol::messages::{Action, CommandResult, DiskRequest, NodeCommand, Reply};
 use model::recording::event::Occurrence;
@@ -100,10 +100,12 @@ impl Disks {
 
     /// Sets the faults of a running node's disk. `DiskFault::default()` makes it work again.
     pub async fn set_fault(self, id: u64, fault: DiskFault) -> Result<(), ApiError> {
-        self.nodes
-            .command(id, NodeCommand::Disk(fault), CALL_TIMEOUT_MS)
-            .await?;
-        self.peers.report(id, Occurrence::Disk(fault));
+        let command = NodeCommand::Disk(fault);
+        let at_ms = match self.nodes.command(id, command, CALL_TIMEOUT_MS).await? {
+            CommandResult::DoneAt(at_ms) => at_ms,
+            _ => cluster_ms(),
+        };
+        self.peers.report_at(id, Occurrence::Disk(fault), at_ms);
         // The node's status travels on another channel than its answer, and the caller's next call may depend on it.
         let is_known = || {
             let node = self.peers.state().node(id);

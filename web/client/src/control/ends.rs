@@ -76,16 +76,11 @@ impl Peers {
         }
     }
 
-    /// Forgets what a node has reported, because its disk was emptied.
-    pub fn forget_node(&self, id: u64) {
+    /// Forgets what a node has reported, because its disk was emptied at this time.
+    pub fn forget_node(&self, id: u64, at_ms: f64) {
         self.state.borrow_mut().forget_node(id);
         let last = self.epochs.borrow_mut().remove(&id);
-        let point = Point::new(
-            wall_ms(),
-            id,
-            last.map_or(0, |last| last.number),
-            What::Wiped,
-        );
+        let point = Point::new(at_ms, id, last.map_or(0, |last| last.number), What::Wiped);
         self.page.updates.publish(Update::Points(vec![point]));
     }
 }

@@ -7,7 +7,7 @@ use wasm_bindgen_futures::spawn_local;
 use super::deaths::{Death, Deaths};
 use super::peers::Peers;
 use crate::page::{address, reload, window};
-use crate::workers::{Phase, Workers};
+use crate::workers::{End, Phase, Workers};
 use browser::clock::within;
 use browser::running_time::running_ms;
 use model::api::notice::Cause;
@@ -264,10 +264,11 @@ impl LocalNodes {
     }
 
     /// Restarts a node from its disk after it was frozen for too long.
-    pub(super) fn reopen(&'static self, id: u64, ms: f64) {
+    pub(super) fn reopen(&'static self, id: u64, ms: f64, End { at_ms, epoch }: End) {
         let (pinned, death) = (self.workers.is_pinned(id), self.deaths.subscribe(id));
         if self.terminate(id) {
-            self.peers.report(id, Occurrence::Overslept { ms });
+            self.peers
+                .report_at(id, Occurrence::Overslept { ms, epoch }, at_ms);
             spawn_local(async move {
                 self.await_release(id, death).await;
                 self.try_start(id, pinned).await;
@@ -311,22 +312,17 @@ impl LocalNodes {
         self.changed(id);
     }
 
-    pub(super) fn on_ended(&self, node: u64, problem: Option<ApiError>) {
+    pub(super) fn on_ended(&self, node: u64, failure: Option<(ApiError, End)>) {
+        let problem = failure.as_ref().map(|(error, _)| error.clone());
         self.peers
             .state
             .borrow_mut()
             .on_ended(node, problem.clone());
-        self.peers.send(TabMessage::Ended {
-            node,
-            problem: problem.clone(),
-        });
-        if let Some(error) = problem {
-            self.peers.report(
-                node,
-                Occurrence::Failed {
-                    problem: error.message,
-                },
-            );
+        self.peers.send(TabMessage::Ended { node, problem });
+        if let Some((error, End { at_ms, epoch })) = failure {
+            let problem = error.message;
+            self.peers
+                .report_at(node, Occurrence::Failed { problem, epoch }, at_ms);
         }
         self.changed(node);
     }

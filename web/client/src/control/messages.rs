@@ -76,8 +76,8 @@ impl Control {
                 peers.state.borrow_mut().set_stopped(node, stopped);
                 peers.on_state_changed();
             }
-            TabMessage::Wiped { node } => {
-                peers.forget_node(node);
+            TabMessage::Wiped { node, at_ms } => {
+                peers.forget_node(node, at_ms);
                 peers.retarget_and_publish();
             }
             TabMessage::Heartbeat(sample) => peers.page.updates.publish(Update::Heartbeat(sample)),
@@ -177,7 +177,7 @@ impl Control {
                 self.settings.report();
             }
             WorkerEvent::Ended => self.local.on_ended(id, None),
-            WorkerEvent::Failed(error) if error.code == Code::Removed => {
+            WorkerEvent::Failed(error, _) if error.code == Code::Removed => {
                 // If this fails, the node reports its removal again when it is next started.
                 spawn_local(
                     self.members
@@ -185,13 +185,13 @@ impl Control {
                 );
                 self.local.on_ended(id, None);
             }
-            WorkerEvent::Failed(mut error) => {
+            WorkerEvent::Failed(mut error, end) => {
                 if self.reviver.handle(revival::Input::Failed(id, error.code)) {
                     error.message += " The node restarts by itself.";
                 }
-                self.local.on_ended(id, Some(error));
+                self.local.on_ended(id, Some((error, end)));
             }
-            WorkerEvent::Overslept { ms } => self.local.reopen(id, ms),
+            WorkerEvent::Overslept { ms, end } => self.local.reopen(id, ms, end),
             WorkerEvent::SpareTook(slot) => {
                 _ = self.reviver.handle(revival::Input::SpareTook(slot, id))
             }

@@ -8,7 +8,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::local::LocalNodes;
 use super::peers::Peers;
-use browser::clock::ticking_ms;
+use browser::clock::{cluster_ms, ticking_ms};
 use model::cluster::revival::{Input, Output, Revival, Tab};
 use model::protocol::messages::{Order, WorkerCall};
 use model::recording::event::Occurrence;
@@ -105,7 +105,9 @@ impl Reviver {
                 peers.read_record().await;
                 self.handle(Input::RecordRead(id));
             }),
-            Output::Report(id, what) => peers.report(id, what),
+            Output::Report(id, what) => {
+                peers.report_at(id, what, workers.started_ms(id).unwrap_or_else(cluster_ms));
+            }
             Output::NotStarted(id, error) => self.local.show_start_error(id, &error),
             Output::WillRestart(_) => {}
         }

@@ -110,7 +110,7 @@ impl LiveSettings {
             {
                 TimeoutFuture::new(TAKE_OVER_MS).await;
             }
-            self.apply(Message::Ended(activity.id));
+            self.apply(Message::Ended(activity.id, None));
         });
     }
 

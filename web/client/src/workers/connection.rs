@@ -8,6 +8,7 @@ use web_sys::{ErrorEvent, MessageEvent, Worker};
 
 use crate::error::{browser_error, warn_if_failed};
 use crate::page::files;
+use browser::clock::wall_ms;
 use model::protocol::messages::{BUILD, FromWorker, ToWorker};
 use model::{ApiError, Code};
 
@@ -71,19 +72,20 @@ impl Connection {
     }
 
     /// Replaces the listener. Whatever goes wrong with the worker arrives as
-    /// [`FromWorker::Failed`].
-    pub fn listen(&mut self, listener: impl Fn(FromWorker) + Copy + 'static) {
-        let fail =
-            move |code, sentence| listener(FromWorker::Failed(ApiError::new(code, sentence)));
+    /// [`FromWorker::Failed`]. The listener also gets the time at which the worker has sent the message.
+    pub fn listen(&mut self, listener: impl Fn(FromWorker, f64) + Copy + 'static) {
+        let fail = move |code, sentence| {
+            listener(FromWorker::Failed(ApiError::new(code, sentence)), wall_ms())
+        };
         let on_message = Closure::new(move |event: MessageEvent| {
             match serde_wasm_bindgen::from_value(event.data()) {
-                Ok(FromWorker::Ready { build }) if build != BUILD => fail(
+                Ok((FromWorker::Ready { build }, _)) if build != BUILD => fail(
                     Code::Protocol,
                     format!(
                         "The worker is from another build ({build}) than the page ({BUILD}). Reload the page."
                     ),
                 ),
-                Ok(message) => listener(message),
+                Ok((message, at_ms)) => listener(message, at_ms),
                 Err(error) => fail(
                     Code::Protocol,
                     format!("The worker sent an unknown message ({error}). Reload the page."),

@@ -14,7 +14,9 @@ use self::connection::Connection;
 pub use self::connection::load_program;
 use self::spare::Spare;
 use model::cluster::revival::{SPARES_MAX, Slot, Worker};
-use model::protocol::messages::{Assignment, FromWorker, Reply, START_CALL, ToWorker, WorkerCall};
+use model::protocol::messages::{
+    Assignment, CommandResult, FromWorker, Reply, START_CALL, ToWorker, WorkerCall,
+};
 use model::settings::Settings;
 use model::{ApiError, Code, FaultyLink};
 
@@ -26,14 +28,23 @@ pub enum WorkerEvent {
     Started,
     /// It has stopped cleanly, or never started because another tab hosts the node.
     Ended,
-    Failed(ApiError),
+    Failed(ApiError, End),
     /// It was frozen for so long that it must be restarted.
     Overslept {
         ms: f64,
+        end: End,
     },
     /// A spare worker has taken the node. Call [`Workers::adopt_spare`] or
     /// [`Workers::end_spare`].
     SpareTook(Slot),
+}
+
+/// When a worker gave up, by its own clock, and which epoch of its node ended with that.
+#[derive(Clone, Copy, Debug)]
+pub struct End {
+    pub at_ms: f64,
+    /// `None` if the node never started.
+    pub epoch: Option<u64>,
 }
 
 type Listener = Box<dyn Fn(u64, WorkerEvent)>;
@@ -59,6 +70,8 @@ struct Host {
     connection: Connection,
     assignment: Assignment,
     phase: Phase,
+    /// The node's epoch and the time of its start, once it runs.
+    start: Option<(u64, f64)>,
     /// Whether this tab was opened for the node. Then it isn't handed over.
     pinned: bool,
     /// Whether links or settings have changed since the worker got its assignment.
@@ -72,6 +85,11 @@ struct Host {
 }
 
 impl Host {
+    fn end(&self, at_ms: f64) -> End {
+        let epoch = self.start.map(|(epoch, _)| epoch);
+        End { at_ms, epoch }
+    }
+
     fn expect_reply(&mut self, call: u64) -> oneshot::Receiver<Reply> {
         let (sender, receiver) = oneshot::channel();
         // Drop callers that have given up, because the reply may never come.
@@ -127,6 +145,12 @@ impl Workers {
         self.with_host(id, |host| host.phase)
     }
 
+    /// When a node that runs here has started, by its worker's clock.
+    pub fn started_ms(&self, id: u64) -> Option<f64> {
+        self.with_host(id, |host| host.start)?
+            .map(|(_, at_ms)| at_ms)
+    }
+
     pub fn has(&self, id: u64) -> bool {
         self.phase(id).is_some()
     }
@@ -176,11 +200,12 @@ impl Workers {
 
     fn insert(&'static self, mut connection: Connection, assignment: Assignment, pinned: bool) {
         let id = assignment.node;
-        connection.listen(move |message| self.on_message(id, message));
+        connection.listen(move |message, at_ms| self.on_message(id, message, at_ms));
         let host = Host {
             connection,
             assignment,
             phase: Phase::Starting,
+            start: None,
             pinned,
             // A spare has started with the links and settings that it had got before.
             is_outdated: true,
@@ -249,17 +274,17 @@ impl Workers {
         self.hosts.take();
     }
 
-    fn on_message(&self, id: u64, message: FromWorker) {
+    fn on_message(&self, id: u64, message: FromWorker, at_ms: f64) {
         let event = self.with_host(id, |host| {
-            let event =
-                handle(host, message).unwrap_or_else(|error| Some(WorkerEvent::Failed(error)));
-            if let Some(WorkerEvent::Failed(error)) = &event {
+            let event = handle(host, message, at_ms)
+                .unwrap_or_else(|error| Some(WorkerEvent::Failed(error, host.end(at_ms))));
+            if let Some(WorkerEvent::Failed(error, _)) = &event {
                 host.answer(None, &Err(error.clone()));
             }
             event
         });
         if let Some(event) = event.flatten() {
-            if matches!(event, WorkerEvent::Ended | WorkerEvent::Failed(_)) {
+            if matches!(event, WorkerEvent::Ended | WorkerEvent::Failed(..)) {
                 self.terminate(id);
             }
             self.emit(id, event);
@@ -271,7 +296,11 @@ impl Workers {
     }
 }
 
-fn handle(host: &mut Host, message: FromWorker) -> Result<Option<WorkerEvent>, ApiError> {
+fn handle(
+    host: &mut Host,
+    message: FromWorker,
+    at_ms: f64,
+) -> Result<Option<WorkerEvent>, ApiError> {
     Ok(match message {
         FromWorker::Ready { .. } => {
             host.is_outdated = false;
@@ -286,7 +315,8 @@ fn handle(host: &mut Host, message: FromWorker) -> Result<Option<WorkerEvent>, A
         FromWorker::Reply(call, reply) => {
             host.answer(Some(call), &reply);
             match (call, reply) {
-                (START_CALL, Ok(_)) => {
+                (START_CALL, Ok(CommandResult::Epoch(epoch))) => {
+                    host.start = Some((epoch, at_ms));
                     host.phase = Phase::Running;
                     if host.is_outdated {
                         drop(host.update()?);
@@ -301,7 +331,10 @@ fn handle(host: &mut Host, message: FromWorker) -> Result<Option<WorkerEvent>, A
                 }
             }
         }
-        FromWorker::Overslept { ms } => Some(WorkerEvent::Overslept { ms }),
+        FromWorker::Overslept { ms } => Some(WorkerEvent::Overslept {
+            ms,
+            end: host.end(at_ms),
+        }),
         FromWorker::Failed(error) => return Err(error),
         // Only a spare sends this.
         FromWorker::Took(_) => None,

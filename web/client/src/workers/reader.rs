@@ -51,7 +51,7 @@ impl Reader {
 
     async fn spawn(&'static self) -> Result<Connection, ApiError> {
         let mut connection = Connection::spawn()?;
-        connection.listen(move |message| {
+        connection.listen(move |message, _| {
             let reply = match message {
                 FromWorker::Reply(_, reply) => reply,
                 FromWorker::Failed(error) => Err(error),

@@ -58,7 +58,7 @@ impl Workers {
             // If this fails, a revival starts its own worker and reports the error.
             none => {
                 *none = Connection::spawn().ok().map(|mut connection| {
-                    connection.listen(move |message| self.on_spare_message(slot, message));
+                    connection.listen(move |message, _| self.on_spare_message(slot, message));
                     Spare {
                         connection,
                         orders,

@@ -86,6 +86,10 @@ pub enum NodeCommand {
 pub enum CommandResult {
     Nothing,
     Index(u64),
+    /// The node has started, with this owner epoch.
+    Epoch(u64),
+    /// The command took effect at this time, in Unix milliseconds.
+    DoneAt(f64),
     Entry(Box<EntryAt>),
     Keys(Vec<String>),
     Commands(Vec<CommandAt>),
@@ -105,7 +109,7 @@ pub enum CommandResult {
 pub type Reply = Result<CommandResult, ApiError>;
 
 /// The number of the call that starts a node: [`ToWorker::Host`] or [`ToWorker::StandBy`]. Its
-/// reply is `ALREADY_RUNNING` if another host has the node.
+/// reply is [`CommandResult::Epoch`], or `ALREADY_RUNNING` if another host has the node.
 pub const START_CALL: u64 = 0;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -142,6 +146,7 @@ pub enum WorkerCall {
     Command(NodeCommand),
 }
 
+/// A worker posts it as a pair with the time in Unix milliseconds, because a busy tab handles it much later.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum FromWorker {
     /// The worker's first message.
@@ -237,7 +242,7 @@ pub enum TabMessage {
     /// The ledger of *Keep writing* has changed.
     Ledger(Ledger),
     /// All data of this node was deleted.
-    Wiped { node: u64 },
+    Wiped { node: u64, at_ms: f64 },
     /// To the tab that hosts `node`, which must answer within `timeout_ms`.
     Call {
         id: u64,

@@ -72,12 +72,15 @@ pub enum Occurrence {
     /// It gave up.
     Failed {
         problem: String,
+        /// The epoch that ended with that. `None` if the node failed to start.
+        epoch: Option<u64>,
     },
     /// It was started again after it had failed.
     Restarted,
     /// It was frozen for so long that it was started again.
     Overslept {
         ms: f64,
+        epoch: Option<u64>,
     },
     /// Its host ended, and another tab started it again.
     Revived,
@@ -350,9 +353,9 @@ impl Occurrence {
             Self::Resumed => format!("Node {node} was resumed."),
             Self::Stopped => format!("Node {node} was told to shut down."),
             Self::HandedOver => format!("Node {node} was told to move to another tab."),
-            Self::Failed { problem } => format!("Node {node} failed. {problem}"),
+            Self::Failed { problem, .. } => format!("Node {node} failed. {problem}"),
             Self::Restarted => format!("Node {node} restarted after a failure."),
-            Self::Overslept { ms } => format!(
+            Self::Overslept { ms, .. } => format!(
                 "Node {node} was frozen for {} s, so it restarts from its disk.",
                 (ms / 100.0).round() / 10.0
             ),

@@ -48,13 +48,11 @@ fn is_for_all_tabs(parameter: &str) -> bool {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     /// Changes of the cluster's settings. Those that a visitor has just `chosen` leave every address.
-    Changed {
-        changes: Configured,
-        chosen: Change,
-    },
+    Changed { changes: Configured, chosen: Change },
     /// It has begun, or has new conditions.
     Activity(Activity),
-    Ended(ActivityId),
+    /// The time is on the cluster's clock. It is `None` if a tab has only noticed that the activity's lock is free.
+    Ended(ActivityId, Option<f64>),
     /// What the nodes of a tab run with.
     Report {
         nodes: Vec<u64>,
@@ -83,6 +81,7 @@ pub struct Layers {
     /// The measurement whose conditions a visitor's change has ended.
     interrupted: Option<ActivityId>,
     newest_ms: u64,
+    last_end: Option<(ActivityId, f64)>,
     reports: BTreeMap<u64, (Change, Durability)>,
     current: Settings,
 }
@@ -102,6 +101,7 @@ impl Layers {
             activities: Vec::new(),
             interrupted: None,
             newest_ms: 0,
+            last_end: None,
             reports: BTreeMap::new(),
             current: url,
         }
@@ -159,6 +159,11 @@ impl Layers {
     /// When a visitor last changed a setting, in any tab, in Unix milliseconds. 0 if this tab knows of no change.
     pub fn changed_ms(&self) -> f64 {
         self.changes.newest() as f64
+    }
+
+    /// The last activity whose tab has reported its end, and the time of that end.
+    pub fn last_end(&self) -> Option<&(ActivityId, f64)> {
+        self.last_end.as_ref()
     }
 
     /// What to store for the next visit.
@@ -362,7 +367,10 @@ impl Layers {
         match message {
             Message::Changed { changes, chosen } => self.on_changed(changes, &chosen)?,
             Message::Activity(activity) => self.on_activity(activity)?,
-            Message::Ended(id) => self.activities.retain(|activity| activity.id != id),
+            Message::Ended(id, at_ms) => {
+                self.activities.retain(|activity| activity.id != id);
+                self.last_end = at_ms.map(|at_ms| (id, at_ms)).or(self.last_end.take());
+            }
             Message::Report {
                 nodes,
                 settings,

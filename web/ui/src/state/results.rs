@@ -11,7 +11,7 @@ use crate::state::unanswered::UnansweredWrites;
 use crate::widgets::program;
 use browser::clock::cluster_ms;
 use client::Cluster;
-use model::settings::activity::{Activity, Kind};
+use model::settings::activity::{Activity, ActivityId, Kind};
 use model::{Event, Update};
 use view_model::results::row::{Experiment, Row, SeriesKind};
 use view_model::results::{self, Input};
@@ -30,7 +30,10 @@ pub struct Results {
 #[derive(Default)]
 struct LastUpdate {
     changed_ms: f64,
-    experiment: Option<String>,
+    /// The title of the experiment that ran, and its id.
+    experiment: Option<(String, ActivityId)>,
+    /// The newest series of faults, also after its end.
+    series: Option<ActivityId>,
 }
 
 impl Results {
@@ -113,45 +116,59 @@ impl Results {
         if !cluster.page.capabilities.control {
             return;
         }
-        let (changed_ms, activities, own) = {
+        let (changed_ms, activities, own, last_end) = {
             let layers = cluster.page.layers();
             (
                 layers.changed_ms(),
                 layers.activities().to_vec(),
                 layers.own(),
+                layers.last_end().cloned(),
             )
         };
         let running = activities.iter().find_map(|activity| match &activity.kind {
-            Kind::Experiment { title, .. } => Some(title.clone()),
+            Kind::Experiment { title, .. } => Some((title.clone(), activity)),
             _ => None,
         });
+        let revised_ms = running.as_ref().map(|(_, it)| it.revised.0 as f64);
+        let running = running.map(|(title, activity)| (title, activity.id.clone()));
         let ran = std::mem::replace(&mut last.experiment, running.clone());
+        let end_ms = |id: &ActivityId| Some(last_end.as_ref().filter(|end| end.0 == *id)?.1);
         let is_by_visitor = std::mem::replace(&mut last.changed_ms, changed_ms) != changed_ms;
+        // A busy tab hears late of a change, so this is the time that the change itself has.
+        let reported_ms = if is_by_visitor {
+            Some(changed_ms)
+        } else {
+            revised_ms.or_else(|| end_ms(&ran.as_ref()?.1))
+        };
         let settings = editable(cluster);
-        let experiment = running.or(ran).filter(|_| !is_by_visitor).map(|title| {
-            if *settings == own {
-                Experiment::Restores(title)
-            } else {
-                Experiment::Sets(title)
-            }
-        });
-        // A frozen tab hears late of a visitor's change. A simulation has its own clock.
-        let (now_ms, is_dated) = (
-            cluster_ms(),
-            is_by_visitor && !cluster.page.capabilities.time,
-        );
+        let experiment = running
+            .or(ran)
+            .filter(|_| !is_by_visitor)
+            .map(|(title, _)| {
+                if *settings == own {
+                    Experiment::Restores(title)
+                } else {
+                    Experiment::Sets(title)
+                }
+            });
+        // A stamp in a simulation isn't on the simulation's clock.
+        let or_now = |at_ms: Option<f64>| {
+            at_ms
+                .filter(|_| !cluster.page.capabilities.time)
+                .unwrap_or_else(cluster_ms)
+        };
         let input = Input::Settings {
             settings,
             experiment,
         };
-        self.send_at(if is_dated { changed_ms } else { now_ms }, input);
-        let series = activities.iter().find_map(series_of);
-        // A stamp in a simulation isn't on the simulation's clock.
-        let began_ms = series.filter(|_| !cluster.page.capabilities.time);
-        self.send_at(
-            began_ms.map_or(now_ms, |(_, began_ms)| began_ms),
-            Input::Series(series.map(|(kind, _)| kind)),
-        );
+        self.send_at(or_now(reported_ms), input);
+        if let Some(at_ms) = last.series.as_ref().and_then(end_ms) {
+            last.series = None;
+            self.send_at(at_ms, Input::SeriesEnded);
+        }
+        let (kind, id) = activities.iter().find_map(series_of).unzip();
+        self.send_at(or_now(id.map(|id| id.0 as f64)), Input::Series(kind));
+        last.series = id.cloned().or(last.series.take());
     }
 
     #[inline(never)]
@@ -169,8 +186,8 @@ fn editable(cluster: Cluster) -> Arc<model::settings::Settings> {
     Arc::new(cluster.page.layers().editable())
 }
 
-/// The series of faults that an activity is, and when it began.
-fn series_of(activity: &Activity) -> Option<(SeriesKind, f64)> {
+/// The series of faults that an activity is, and its id.
+fn series_of(activity: &Activity) -> Option<(SeriesKind, &ActivityId)> {
     let kind = match activity.kind {
         Kind::Measurement { .. } => SeriesKind::Measurement,
         Kind::Experiment {
@@ -178,5 +195,5 @@ fn series_of(activity: &Activity) -> Option<(SeriesKind, f64)> {
         } => SeriesKind::Endurance,
         _ => return None,
     };
-    Some((kind, activity.id.0 as f64))
+    Some((kind, &activity.id))
 }

@@ -29,7 +29,7 @@ pub(super) fn blocking_disks(
 }
 
 /// A busy tab samples the statuses late, so a reported fault counts if it is newer than the node's sampled status.
-fn fault_at(
+pub(super) fn fault_at(
     node: &NodeStatus,
     history: &History,
     reports: &VecDeque<Report>,

@@ -6,6 +6,7 @@ use tabraft::node::facts::CampaignCause;
 use tabraft::node::{Reason, Refused};
 
 use super::Results;
+use super::disks::fault_at;
 use super::recorded::{before, is_member};
 use super::reported::Report;
 use super::row::{Cause, Down, Effect, Election, Row};
@@ -78,7 +79,9 @@ impl Results {
             term,
             failover,
             deposed: deposed_before(history, won_ms, term),
-            has_hung_disk: old.is_some_and(|old| old.disk_fault.delay_ms >= DiskFault::HANG_MS),
+            has_hung_disk: old.is_some_and(|old| {
+                fault_at(old, history, reports, won_ms).delay_ms >= DiskFault::HANG_MS
+            }),
         };
         self.add_effect(row, won_ms, Effect::Elected(election));
         let mut claims = scenes.iter().flat_map(|scene| &scene.claims);

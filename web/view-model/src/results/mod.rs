@@ -51,6 +51,8 @@ pub enum Input {
     },
     /// The series of faults that runs now, in any tab.
     Series(Option<SeriesKind>),
+    /// The tab of a series has reported that it ended at the input's time. This tab may have noticed that end already.
+    SeriesEnded,
     /// A node has taken a snapshot, because the visitor asked for one.
     SnapshotTaken { node: u64, index: u64 },
     /// One of the visitor's writes has ended without an answer, or its outcome has changed.
@@ -130,6 +132,7 @@ impl Results {
                 self.changed_ms = at_ms;
             }
             Input::Series(kind) => self.on_series(at_ms, kind),
+            Input::SeriesEnded => self.end_series(at_ms, Effect::Ended),
             Input::Write(write) => self.on_write(write),
             Input::Jumped(settings) => {
                 self.rows.retain(|row| row.at_ms <= at_ms);
@@ -151,7 +154,7 @@ impl Results {
             } => self.on_settings(at_ms, settings, experiment),
             Input::Occurred(node, what) => self.on_occurrence(at_ms, node, &what),
             Input::SnapshotTaken { node, index } => {
-                self.report(Report::cause(at_ms, Cause::Snapshot { node, index }));
+                self.on_snapshot(at_ms, node, index, history);
             }
         }
     }

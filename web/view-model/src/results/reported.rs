@@ -5,17 +5,14 @@ use std::sync::Arc;
 
 use super::row::{Cause, Down, Effect, Experiment, Members, SeriesKind};
 use super::words::changed_settings;
-use super::{LATE_INPUT_MS, REPORTS_MAX, Results, SERIES_MAX};
+use super::{LATE_INPUT_MS, ONE_CAUSE_MS, REPORTS_MAX, Results, SERIES_MAX};
 use crate::history::History;
 use crate::settings::labels::idle_heartbeat_ms;
 use crate::write_result::UnansweredWrite;
 use model::DiskFault;
 use model::recording::event::Occurrence;
-use model::recording::point::Ending;
+use model::recording::point::{Ending, NodeEvent, What};
 use model::settings::Settings;
-
-/// A worker that gives up is seen to end at most this many milliseconds before its tab says why.
-const FAILURE_MS: f64 = 500.0;
 
 #[derive(Debug)]
 pub(super) struct Report {
@@ -27,11 +24,19 @@ pub(super) struct Report {
 enum Reported {
     /// It gets a row as it is.
     Cause(Cause),
+    /// A tab has begun to end the node.
     Down(u64, Down),
+    /// The worker of this epoch has ended the node by itself.
+    GaveUp {
+        node: u64,
+        epoch: u64,
+        how: Down,
+    },
     /// A tab has restarted the node, and nobody had asked for that.
     Revived(u64),
     Members(Members),
-    SeriesEnded,
+    /// The series that began at this time has ended.
+    SeriesEnded(f64, Effect),
 }
 
 /// The time in which faults get no rows of their own. It ends at infinity while the series runs.
@@ -73,13 +78,20 @@ impl Results {
     }
 
     pub(super) fn on_occurrence(&mut self, at_ms: f64, node: u64, what: &Occurrence) {
+        let gave_up = |epoch, how| Reported::GaveUp { node, epoch, how };
         let what = match what.clone() {
             // The recording lacks the cause if a node crashes before its first report.
             Occurrence::Crashed => Reported::Down(node, Down::Ended(Ending::Crashed)),
             Occurrence::Stopped => Reported::Down(node, Down::Ended(Ending::Stopped)),
             Occurrence::HandedOver => Reported::Down(node, Down::Moved),
-            Occurrence::Failed { problem } => Reported::Down(node, Down::Failed(problem)),
-            Occurrence::Overslept { ms } => Reported::Down(node, Down::Frozen(ms)),
+            Occurrence::Failed { problem, epoch } => match epoch {
+                Some(epoch) => gave_up(epoch, Down::Failed(problem)),
+                None => Reported::Cause(Cause::StartFailed { node, problem }),
+            },
+            Occurrence::Overslept {
+                ms,
+                epoch: Some(epoch),
+            } => gave_up(epoch, Down::Frozen(ms)),
             Occurrence::Revived | Occurrence::Restarted | Occurrence::TabReloaded(_) => {
                 Reported::Revived(node)
             }
@@ -112,6 +124,19 @@ impl Results {
         };
         if !self.is_in_series(at_ms) {
             self.report(Report { at_ms, what });
+        }
+    }
+
+    /// The row gets the time at which the node took the snapshot, unless the recording doesn't have that yet.
+    pub(super) fn on_snapshot(&mut self, at_ms: f64, node: u64, index: u64, history: &History) {
+        let taken = What::Event(NodeEvent::SnapshotTaken { index });
+        let point = history
+            .points
+            .until(at_ms)
+            .find(|it| it.node == node && it.what == taken);
+        let cause = Cause::Snapshot { node, index };
+        if self.rows.iter().all(|row| row.cause != cause) {
+            self.report(Report::cause(point.map_or(at_ms, |it| it.at_ms), cause));
         }
     }
 
@@ -164,21 +189,26 @@ impl Results {
     }
 
     pub(super) fn on_series(&mut self, at_ms: f64, kind: Option<SeriesKind>) {
-        let running = self.series.back_mut().filter(|it| it.end().is_infinite());
-        match (running, kind) {
-            (None, Some(kind)) => {
+        match (self.is_in_series(f64::INFINITY), kind) {
+            (false, Some(kind)) => {
                 if self.series.len() == SERIES_MAX {
                     self.series.pop_front();
                 }
                 self.series.push_back(at_ms..=f64::INFINITY);
                 self.report(Report::cause(at_ms, Cause::Series(kind)));
             }
-            (Some(series), None) => {
-                *series = *series.start()..=at_ms;
-                let what = Reported::SeriesEnded;
-                self.report(Report { at_ms, what });
-            }
+            (true, None) => self.end_series(at_ms, Effect::Gone),
             _ => {}
+        }
+    }
+
+    pub(super) fn end_series(&mut self, at_ms: f64, how: Effect) {
+        if let Some(series) = self.series.back_mut() {
+            let began_ms = *series.start();
+            let at_ms = at_ms.max(began_ms);
+            *series = began_ms..=at_ms;
+            let what = Reported::SeriesEnded(began_ms, how);
+            self.report(Report { at_ms, what });
         }
     }
 
@@ -214,6 +244,7 @@ impl Results {
         reports: &VecDeque<Report>,
     ) {
         let at_ms = report.at_ms;
+        let epoch_at = |node| Some(history.points.lanes.at(node, at_ms)?.position.epoch);
         match &report.what {
             // The endurance run sets its own conditions.
             Reported::Cause(Cause::Settings {
@@ -223,21 +254,21 @@ impl Results {
             Reported::Cause(Cause::Settings { before, after, .. })
                 if changed_settings(before, after).is_empty() => {}
             Reported::Cause(cause) => _ = self.add(at_ms, cause.clone(), reports),
-            Reported::Down(node, Down::Failed(problem)) if !was_running(history, *node, at_ms) => {
-                let (node, problem) = (*node, problem.clone());
-                self.add(at_ms, Cause::StartFailed { node, problem }, reports);
-            }
             // This must not change the row of an earlier end.
             Reported::Down(node, _) if !was_running(history, *node, at_ms) => {}
-            Reported::Down(node, how) => {
+            // A worker that another one has replaced says nothing about the node.
+            Reported::GaveUp { node, epoch, .. } if epoch_at(*node) != Some(*epoch) => {}
+            Reported::Down(node, how) | Reported::GaveUp { node, how, .. } => {
                 self.add_down(at_ms, *node, how.clone(), history, reports);
             }
             Reported::Members(members) => {
                 self.add_members(at_ms, members.clone(), history, reports);
             }
-            Reported::SeriesEnded => {
-                if let Some(row) = self.newest(|row| matches!(row.cause, Cause::Series(_))) {
-                    self.add_effect(row, at_ms, Effect::Ended);
+            Reported::SeriesEnded(began_ms, how) => {
+                if let Some(row) = self
+                    .newest(|row| matches!(row.cause, Cause::Series(_)) && row.at_ms == *began_ms)
+                {
+                    self.add_effect(row, at_ms, how.clone());
                 }
             }
             Reported::Revived(_) => {}
@@ -245,12 +276,12 @@ impl Results {
     }
 }
 
-/// Whether the recording has a node running until its tab reports its end.
+/// Whether the recording has a node running when its tab begins to end it. Both can have the same millisecond.
 fn was_running(history: &History, node: u64, at_ms: f64) -> bool {
     let known = history.points.lanes.at(node, at_ms);
     known.is_some_and(|known| match known.ending {
         None => true,
-        Some(Ending::Unknown) => at_ms - known.at_ms < FAILURE_MS && !known.is_wiped,
+        Some(Ending::Unknown) => at_ms - known.at_ms < ONE_CAUSE_MS && !known.is_wiped,
         Some(_) => false,
     })
 }

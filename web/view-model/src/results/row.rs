@@ -212,8 +212,10 @@ pub enum Effect {
     },
     /// The node has done something that the paper's figure 2 doesn't have.
     Differs(Difference, u64),
-    /// A series has ended.
+    /// A series has ended, at the time that its tab has reported.
     Ended,
+    /// A series no longer ran at this time. When it ended is unknown, because its tab has closed without a report.
+    Gone,
 }
 
 #[derive(Clone, Debug, PartialEq)]

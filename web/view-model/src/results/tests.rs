@@ -350,21 +350,38 @@ fn a_crash_that_only_its_tab_knows_of_is_named() {
     );
 }
 
+fn failed(epoch: Option<u64>) -> Occurrence {
+    let problem = "Its disk is full.".to_owned();
+    Occurrence::Failed { problem, epoch }
+}
+
+#[test]
+fn the_failure_of_a_replaced_worker_is_not_that_of_its_node() {
+    let mut tab = Tab::new();
+    tab.end(3, Ending::Unknown);
+    tab.restart(3);
+    let before = tab.rows();
+    tab.occur(3, failed(Some(0)));
+    assert_eq!(tab.rows(), before);
+}
+
 #[test]
 fn a_failure_is_told_apart_from_a_failed_start() {
     let mut tab = Tab::new();
-    let failed = || Occurrence::Failed {
-        problem: "Its disk is full.".to_owned(),
-    };
     tab.end(3, Ending::Unknown);
-    tab.occur(3, failed());
-    tab.end(2, Ending::Crashed);
-    tab.occur(2, failed());
+    tab.script.now_ms += 3_000.0;
+    tab.occur(3, failed(Some(0)));
+    tab.end(2, Ending::Unknown);
+    tab.occur(2, failed(None));
     let titles = tab.rows().into_iter();
     let titles = titles.map(|row| row.split_once('.').unwrap().0.to_owned());
     assert_eq!(
         Vec::from_iter(titles),
-        ["Node 3 failed", "Node 2 crashed", "Node 2 could not start"]
+        [
+            "Node 3 failed",
+            "Node 2 went down",
+            "Node 2 could not start"
+        ]
     );
 }
 
@@ -445,10 +462,60 @@ fn a_measurement_is_one_row() {
         tab.update();
     }
     assert_eq!(tab.rows(), ["A measurement is running."]);
-    tab.send(Input::Series(None));
+    tab.send(Input::SeriesEnded);
     tab.end(3, Ending::Crashed);
     assert_eq!(tab.rows()[0], "A measurement ran for 2 s.");
     assert_eq!(tab.rows().len(), 2);
+}
+
+#[test]
+fn only_the_reported_end_of_a_measurement_gives_its_duration() {
+    let mut tab = Tab::new();
+    tab.send(Input::Series(Some(SeriesKind::Measurement)));
+    let end_ms = tab.script.now_ms + 2_000.0;
+    tab.script.now_ms += 3_000.0;
+    tab.end(3, Ending::Crashed);
+    tab.script.now_ms += 9_000.0;
+    tab.send(Input::Series(None));
+    assert_eq!(tab.rows(), ["A measurement has ended."]);
+    tab.send_at(end_ms, Input::SeriesEnded);
+    assert_eq!(
+        tab.rows(),
+        [
+            "A measurement ran for 2 s.",
+            "Node 3 crashed. Node 1, the leader, kept its majority."
+        ]
+    );
+}
+
+#[test]
+fn a_snapshot_is_listed_once_and_when_it_was_taken() {
+    let mut tab = Tab::new();
+    let (node, index) = (3, 4);
+    tab.script.add(
+        node,
+        What::Event(NodeEvent::SnapshotTaken { index }),
+        |_| {},
+    );
+    tab.end(node, Ending::Crashed);
+    for _ in 0..2 {
+        tab.send(Input::SnapshotTaken { node, index });
+        let rows = tab.rows();
+        assert_eq!(
+            (rows.len(), &*rows[0]),
+            (2, "Node 3 took a snapshot at index 4.")
+        );
+    }
+}
+
+#[test]
+fn a_disk_that_hangs_at_a_transfer_is_named_before_a_status_shows_it() {
+    let mut tab = Tab::new();
+    let hangs = model::DiskFault::delay(model::DiskFault::HANG_MS);
+    tab.occur(1, Occurrence::Disk(hangs));
+    tab.elect(3, 2_000.0, CampaignCause::Transfer(1));
+    let text = tab.open(1);
+    assert!(text.contains("Node 1's disk was hanging"), "{text}");
 }
 
 #[test]

@@ -645,6 +645,7 @@ fn series(kind: SeriesKind, row: &Row) -> RowText {
         .find(|(_, effect)| *effect == Effect::Ended)
     {
         Some((end_ms, _)) => format!("{what} ran for {:.0} s", (end_ms - row.at_ms) / 1_000.0),
+        None if row.effects().any(|effect| *effect == Effect::Gone) => format!("{what} has ended"),
         None => format!("{what} is running"),
     };
     RowText::titled(Kind::Series, title).with_details([results])

@@ -3,6 +3,7 @@
 use gloo_timers::future::TimeoutFuture;
 
 use super::Members;
+use browser::clock::wall_ms;
 use browser::deadline::Deadline;
 use browser::lock::{self, Mode};
 use model::cluster::time_limit::TimeLimit;
@@ -44,7 +45,7 @@ impl Members {
             }
         }
         peers.record_changed().await;
-        peers.forget_node(id);
+        peers.forget_node(id, wall_ms());
         match self.local.start(id, false).await {
             Err(error) if error.code == Code::AlreadyRunning => Ok(()),
             started => started,
@@ -116,8 +117,9 @@ impl Members {
         }
         held.release();
         registry::forget(cluster, id).await?;
-        peers.send(TabMessage::Wiped { node: id });
-        peers.forget_node(id);
+        let at_ms = wall_ms();
+        peers.send(TabMessage::Wiped { node: id, at_ms });
+        peers.forget_node(id, at_ms);
         peers.record_changed().await;
         peers.report(id, Occurrence::Wiped { is_member });
         Ok(())

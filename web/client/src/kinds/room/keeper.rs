@@ -56,13 +56,15 @@ impl Keeper {
     /// A worker that has lost its connection hasn't failed.
     pub fn update_due(&self, id: u64, event: WorkerEvent) -> WorkerEvent {
         match &event {
-            WorkerEvent::Failed(error) if matches!(error.code, Code::LockLost | Code::NoLocks) => {
+            WorkerEvent::Failed(error, _)
+                if matches!(error.code, Code::LockLost | Code::NoLocks) =>
+            {
                 self.due.borrow_mut().insert(id);
                 return WorkerEvent::Ended;
             }
             // If it is still due, its files could not be loaded.
-            WorkerEvent::Failed(error) if error.code == Code::Panic => {}
-            WorkerEvent::Started | WorkerEvent::Failed(_) => _ = self.due.borrow_mut().remove(&id),
+            WorkerEvent::Failed(error, _) if error.code == Code::Panic => {}
+            WorkerEvent::Started | WorkerEvent::Failed(..) => _ = self.due.borrow_mut().remove(&id),
             _ => {}
         }
         event

@@ -30,7 +30,7 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
     // Other nodes report a wiped disk when they try to start.
     for &id in &record.stopped {
         if disk::is_empty(&peers.page.name, id).await == Ok(true) {
-            peers.forget_node(id);
+            peers.forget_node(id, wall_ms());
         }
     }
     let mut before = reload::hosted_before(&peers.page.name);

@@ -125,14 +125,14 @@ impl World {
         let tab = &mut self.tabs[at];
         let message = match next {
             Due::Message(place) => tab.inbox.remove(place).1,
-            Due::FreeLock(place) => Message::Ended(tab.watched.remove(place)),
+            Due::FreeLock(place) => Message::Ended(tab.watched.remove(place), None),
         };
         if let Message::Activity(activity) = &message
             && tab.layers.activity(&activity.id).is_none()
         {
             tab.watched.push(activity.id.clone());
         }
-        let concerns_activities = matches!(message, Message::Activity(_) | Message::Ended(_));
+        let concerns_activities = matches!(message, Message::Activity(_) | Message::Ended(..));
         self.apply(at, message);
         if concerns_activities {
             self.check_holder();
@@ -204,7 +204,7 @@ impl World {
     fn end_activity(&mut self) {
         if let Some((at, id)) = self.holder() {
             self.running = None;
-            self.publish(at, Message::Ended(id));
+            self.publish(at, Message::Ended(id, None));
         }
     }
 

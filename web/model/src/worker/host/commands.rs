@@ -70,7 +70,7 @@ impl Host {
                 self.act(Action::SetDiskFault(fault));
                 self.observer.disk_fault = fault;
                 self.publish_now();
-                CommandResult::Nothing
+                CommandResult::DoneAt(self.now.unix_ms)
             }
             NodeCommand::ExtraTimeout => CommandResult::Ticks(node.extra_timeout_ticks()),
             NodeCommand::OtherKeys => CommandResult::Keys(test_keys::others(node)),

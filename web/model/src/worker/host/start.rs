@@ -88,7 +88,7 @@ impl Host {
             host.backlog.push(message);
         }
         host.publish_now();
-        host.act(Action::Reply(START_CALL, Ok(CommandResult::Nothing)));
+        host.act(Action::Reply(START_CALL, Ok(CommandResult::Epoch(epoch))));
         host.continue_shutdown();
         Ok(host)
     }
