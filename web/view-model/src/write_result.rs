@@ -11,8 +11,6 @@ pub enum RequestKind {
     Put,
     Delete,
     Swap,
-    /// A compare-and-swap that expects the value which the visitor has copied from the list of keys.
-    Edit,
     Read,
 }
 
@@ -102,7 +100,7 @@ impl UnansweredWrite {
             verdict: match outcome {
                 WriteOutcome::Committed { effect, .. } => match (self.kind, effect) {
                     (_, Some(false)) => "No change",
-                    (RequestKind::Swap | RequestKind::Edit, None) => "Unknown",
+                    (RequestKind::Swap, None) => "Unknown",
                     _ => "Committed",
                 },
                 WriteOutcome::Discarded(_) => "Discarded",
@@ -189,7 +187,7 @@ pub fn heading(
 fn tone(outcome: &WriteOutcome, kind: RequestKind) -> Tone {
     match outcome {
         WriteOutcome::Committed { effect, .. } => match (kind, effect) {
-            (_, Some(false)) | (RequestKind::Swap | RequestKind::Edit, None) => Tone::Neutral,
+            (_, Some(false)) | (RequestKind::Swap, None) => Tone::Neutral,
             _ => Tone::Good,
         },
         WriteOutcome::Discarded(_) => Tone::Bad,
@@ -202,11 +200,8 @@ fn brief(outcome: &WriteOutcome, kind: RequestKind) -> &'static str {
     match outcome {
         WriteOutcome::Committed { effect, .. } => match (kind, effect) {
             (RequestKind::Delete, Some(false)) => "The key did not exist.",
-            (RequestKind::Edit, Some(false)) => "The key had changed since you copied it.",
             (_, Some(false)) => "The comparison failed.",
-            (RequestKind::Swap | RequestKind::Edit, None) => {
-                "Whether the comparison matched is unknown."
-            }
+            (RequestKind::Swap, None) => "Whether the comparison matched is unknown.",
             (RequestKind::Swap, Some(true)) => "The comparison matched.",
             _ => "It has taken effect.",
         },
@@ -225,8 +220,8 @@ fn describe(outcome: &WriteOutcome, kind: RequestKind) -> String {
             let stored =
                 format!("The client got no answer, but a majority stored it as entry {index}.");
             match (kind, effect) {
-                (RequestKind::Swap | RequestKind::Edit, None) => format!(
-                    "{stored} Whether the comparison matched is unknown, because the nodes no longer have its answer."
+                (RequestKind::Swap, None) => format!(
+                    "{stored} Whether the comparison matched is unknown, because the nodes no longer know the result of that entry."
                 ),
                 (RequestKind::Swap, Some(true)) | (_, Some(false)) => {
                     format!("{stored} {}", brief(outcome, kind))
@@ -374,7 +369,7 @@ mod tests {
                 number: 1,
                 sent_ms: 0.0,
                 at_ms: 0.0,
-                label: "swap city".to_owned(),
+                label: "city: Bern → Oslo".to_owned(),
                 kind: RequestKind::Swap,
                 has_timed_out: true,
                 outcome: Some(WriteOutcome::Committed { index: 7, effect }),

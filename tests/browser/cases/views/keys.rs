@@ -201,3 +201,52 @@ pub async fn the_list_reads_only_what_it_shows(case: &Case) -> Result<()> {
     tab.shows_write().await?;
     tab.ensure_value("large", &("€".repeat(30_000) + "!")).await
 }
+
+/// Neither a second Enter nor a late commit counts as a change by somebody else. A real change counts each time.
+pub async fn an_edit_warns_only_of_other_clients(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&check_quorum=off").await?;
+    let followers = others(tab.healthy(3).await?, 3);
+    tab.put("city", "Bern").await?;
+    tab.press("edit-key-city").await?;
+    tab.until_focused("value").await?;
+    let is_committed = async || {
+        let claims = tab.claims("result", "Done entry").await?;
+        ensure!(
+            claims.contains("unchanged=false"),
+            "{}",
+            tab.text("result").await?
+        );
+        Ok(())
+    };
+    tab.fill("value", "Oslo").await?;
+    tab.execute(
+        "const put = document.querySelector('[data-testid=put]'); put.click(); put.click()",
+    )
+    .await?;
+    is_committed().await?;
+
+    tab.call_each("pause", followers.clone()).await?;
+    tab.fill("value", "Rome").await?;
+    tab.press("put").await?;
+    tab.fails("result", "TIMEOUT").await?;
+    tab.call_each("resume", followers).await?;
+    tab.says("result", "was committed after all").await?;
+    tab.fill("value", "Riga").await?;
+    tab.press("put").await?;
+    tab.says("result", "Riga").await?;
+    is_committed().await?;
+
+    for value in ["Lima", "Baku"] {
+        tab.put("city", "theirs").await?;
+        tab.fill("value", value).await?;
+        tab.press("put").await?;
+        tab.says_all("result", &[value, "has changed since"])
+            .await?;
+        tab.ensure_value("city", "theirs").await?;
+        tab.picture("edit-warning").await?;
+        tab.press("told-next").await?;
+        tab.says("result", &format!("city = {value} is committed"))
+            .await?;
+    }
+    Ok(())
+}

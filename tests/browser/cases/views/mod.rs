@@ -43,6 +43,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, keys::rows_stay_while_the_list_is_in_use).quick(),
     entry!(CHROMIUM of ALL, keys::a_delete_can_be_undone).quick(),
     entry!(CHROMIUM, keys::an_edit_keeps_a_newer_value).quick(),
+    entry!(CHROMIUM, keys::an_edit_warns_only_of_other_clients),
     entry!(CHROMIUM of BOTH, clicks::a_double_click_acts_once).quick(),
     entry!(CHROMIUM of BOTH, clicks::a_changed_button_does_nothing),
     entry!(CHROMIUM, clicks::a_moved_row_does_nothing).quick(),
@@ -89,6 +90,14 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, results::the_list_stays_bounded),
     entry!(
         CHROMIUM,
+        results::a_failure_in_a_busy_tab_is_no_failed_start
+    ),
+    entry!(
+        CHROMIUM,
+        results::a_busy_tab_lists_a_measurement_like_the_others
+    ),
+    entry!(
+        CHROMIUM,
         results::the_list_follows_a_simulation_and_its_recording
     )
     .quick(),
@@ -116,6 +125,11 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, write_outcomes::a_nodes_view_follows_its_write),
     entry!(CHROMIUM, write_outcomes::a_held_key_sends_one_edit),
     entry!(CHROMIUM, write_outcomes::outcomes_go_back_in_time),
+    entry!(CHROMIUM, write_outcomes::late_swaps_have_their_results),
+    entry!(
+        CHROMIUM,
+        write_outcomes::the_form_and_the_map_follow_a_discarded_write
+    ),
     entry!(CHROMIUM, write_outcomes::an_overtaken_write_is_reported),
     entry!(
         CHROMIUM,

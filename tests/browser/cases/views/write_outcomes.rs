@@ -144,10 +144,14 @@ pub async fn an_overtaken_write_is_reported(case: &Case) -> Result<()> {
     tab.press_put().await?;
     tab.call("pause", json!([follower])).await?;
     tab.choose("write-from", &follower.to_string()).await?;
-    // One script does all this, because the first write times out after 5 seconds. The form's examples are the values.
+    // One script does all this, because the first write times out after 5 seconds. Its value is the form's example.
     let write_twice = "const the = (id) => document.querySelector(`[data-testid=${id}]`);
         const turn = () => new Promise((done) => setTimeout(done, 10));
-        for (const id of ['put', 'write-routed', 'put']) the(id).click(), await turn();
+        for (const id of ['put', 'write-routed']) the(id).click(), await turn();
+        the('value').value = 'ciao';
+        the('value').dispatchEvent(new Event('input', { bubbles: true }));
+        the('put').click();
+        await turn();
         while (the('result').dataset.claims.startsWith('Waiting')) await turn();
         const claims = the('write-order')?.dataset.claims;
         await tabraft.resume(args);
@@ -247,10 +251,10 @@ pub async fn a_repeated_swap_keeps_the_first_outcome(case: &Case) -> Result<()> 
     let again = "document.querySelector('[data-testid=cas]').click();
         await tabraft.resume(args)";
     tab.run(again, json!(followers[0])).await?;
-    tab.says("result", "swap city changed nothing").await?;
+    tab.says("result", "city: Bern → Oslo changed nothing")
+        .await?;
     let rows = write_rows(&tab, &[&format!("Committed {{ index: {index},")]).await?;
-    // The second swap erases the first one's answer, unless the page has asked in between.
-    ensure!(rows[0].contains("comparison matched"), "{rows:?}");
+    ensure!(rows[0].contains("The comparison matched"), "{rows:?}");
     tab.picture("repeated-swap").await?;
     tab.ensure_value("city", "Oslo").await
 }
@@ -307,4 +311,51 @@ pub async fn a_held_key_sends_one_edit(case: &Case) -> Result<()> {
     let next = tab.put("next", "1").await?["index"].clone();
     ensure!(next == json!(index + 2), "{index} was followed by {next}");
     Ok(())
+}
+
+/// A later write makes the nodes drop the answers to two swaps. Their rows still have both values and the result.
+pub async fn late_swaps_have_their_results(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&check_quorum=off").await?;
+    let followers = others(tab.healthy(3).await?, 3);
+    tab.put("city", "Bern").await?;
+    tab.call_each("pause", followers.clone()).await?;
+    for (field, text) in [("key", "city"), ("expected", "Bern")] {
+        tab.fill(field, text).await?;
+    }
+    for (count, value) in [(1, "Oslo"), (2, "Rome")] {
+        tab.fill("value", value).await?;
+        tab.press("cas").await?;
+        write_rows(&tab, &vec!["Open(Held"; count]).await?;
+    }
+    let write_and_heal = "await Promise.all([tabraft.put('other', '1'), tabraft.resume(args)])";
+    tab.run(write_and_heal, json!(followers[0])).await?;
+    let rows = write_rows(&tab, &["Committed"; 2]).await?;
+    tab.picture("late-swaps").await?;
+    let wanted = [
+        ("city: Bern → Rome", "The comparison failed."),
+        ("city: Bern → Oslo", "The comparison matched."),
+    ];
+    let has = |(row, (label, result)): (&String, _)| {
+        row.contains::<&str>(label) && row.contains::<&str>(result)
+    };
+    ensure!(rows.iter().zip(wanted).all(has), "{rows:?}");
+    tab.claims("client", "Unchanged").await.map(drop)
+}
+
+/// After a timeout, the form keeps its example. The map shows what became of the write, and then drops it.
+pub async fn the_form_and_the_map_follow_a_discarded_write(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&check_quorum=off").await?;
+    let old = tab.healthy(3).await?;
+    tab.press_put().await?;
+    tab.until("the('value').value === 'hola'").await?;
+    tab.isolate(old, 3).await?;
+    tab.press(&format!("more-{old}")).await?;
+    tab.press("put-here").await?;
+    tab.fails("result", "TIMEOUT").await?;
+    let example: String = tab.property("value", "value").await?;
+    tab.call("heal", json!([])).await?;
+    tab.claims("client", "Discarded").await?;
+    tab.picture("map-discarded").await?;
+    ensure!(example == "hola", "the example became {example}");
+    tab.until("!the('client').dataset.claims").await
 }

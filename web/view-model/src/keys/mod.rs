@@ -4,6 +4,7 @@ pub mod cells;
 pub mod compare;
 pub mod deletes;
 pub mod edit;
+pub mod edit_base;
 pub mod order;
 pub mod past_remark;
 pub mod places;

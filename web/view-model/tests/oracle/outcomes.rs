@@ -349,8 +349,11 @@ impl Truth<'_> {
         let WriteId { session, seq } = self.write;
         let applied = self.world.replicas.model.effect(session, seq);
         let is_applied_at = |index: u64, effect: Option<bool>| {
+            // A node knows the result of an entry that it has applied itself, and not got with a snapshot.
+            let is_in_snapshot = running(self.world).any(|node| node.snapshot().0 >= index);
             applied.is_some_and(|applied| {
-                applied.index == index && effect.is_none_or(|it| it == has_effect(*applied))
+                applied.index == index
+                    && effect.map_or(is_in_snapshot, |it| it == has_effect(*applied))
             })
         };
         if matches!(outcome, WriteOutcome::Discarded(_)) {
@@ -360,11 +363,9 @@ impl Truth<'_> {
         let leaders = BTreeSet::from_iter(terms).len();
         let claim = (outcome, leaders, self.write.has_session(), self.has_later);
         check_kinds!("outcome": match claim {
-            (Committed { index, effect: None }, _, true, true) => is_applied_at(*index, None),
             (Committed { index, effect }, _, true, true) => is_applied_at(*index, *effect),
             (WriteOutcome::Discarded(Discarded::GivenUp), .., true) => self.write.has_session(),
             (Committed { index, effect }, 2.., ..) => is_applied_at(*index, *effect),
-            (Committed { index, effect: None }, _, true, _) => is_applied_at(*index, None),
             (Committed { index, effect }, _, true, _) => is_applied_at(*index, *effect),
             (Committed { index, effect }, _, false, _) => is_applied_at(*index, *effect),
             (WriteOutcome::Discarded(Discarded::Replaced(copy)), 2.., ..) => self.is_overruled(*copy, promises),

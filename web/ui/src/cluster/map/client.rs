@@ -22,6 +22,9 @@ pub enum Outcome {
     Saved,
     Answered,
     Failed,
+    /// A write got no answer, and the nodes have since shown that it was committed without an effect, or discarded.
+    Unchanged,
+    Discarded,
     Unknown,
 }
 
@@ -33,6 +36,8 @@ impl Outcome {
             Self::Saved => ("committed", "good"),
             Self::Answered => ("answered", "good"),
             Self::Failed => ("failed", "bad"),
+            Self::Unchanged => ("changed nothing", "warn"),
+            Self::Discarded => ("discarded", "bad"),
             Self::Unknown => ("got no answer", "warn"),
         }
     }

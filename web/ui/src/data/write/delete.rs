@@ -42,6 +42,7 @@ impl Form {
             return;
         }
         let id = self.deletes.write().begin(&key);
+        self.edit.write_value().end(&key);
         let begun = self.begin_request(Request::new(RequestKind::Delete, "delete", &key));
         let options = self.choice.options();
         let waiting = format!("{} is read first, and then deleted.", quoted_key(&key));
@@ -75,6 +76,7 @@ impl Form {
         else {
             return;
         };
+        self.edit.write_value().end(&key);
         let begun = self.begin_request(Request::new(RequestKind::Swap, "restore", &key));
         self.action.run(async move {
             let start_ms = ticking_ms();
@@ -88,7 +90,7 @@ impl Form {
             let label = with_verb("restore", &key);
             let result = self
                 .requests
-                .track(label, options.node, if_changed, restore)
+                .track(label, options, if_changed, restore)
                 .await;
             self.finish(&begun, &result);
             let result = result?;
@@ -117,7 +119,7 @@ impl Form {
         let read = cluster.data.get(key, options);
         let label = with_verb("read", key);
         self.requests
-            .track(label, options.node, |_| Outcome::Answered, read)
+            .track(label, options, |_| Outcome::Answered, read)
             .await
     }
 
@@ -146,7 +148,7 @@ impl Form {
         let delete = cluster.data.delete(&key, options);
         let result = self
             .requests
-            .track(label, options.node, |_| Outcome::Saved, delete)
+            .track(label, options, |_| Outcome::Saved, delete)
             .await;
         self.finish(begun, &result);
         // A delete that has timed out may still take effect.

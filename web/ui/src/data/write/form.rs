@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use super::example::Example;
+use super::fields::focused_textarea;
 use super::last_request::{Begun, LastRequest, Request};
 use super::requests::{Requests, if_changed, pair, with_verb};
 use super::result::{committed, quoted, with_duration};
@@ -14,8 +16,10 @@ use crate::state::live::Client;
 use crate::state::replay::Replay;
 use crate::widgets::action::{ActionStatus, FollowUp};
 use browser::clock;
+use model::outcome::WriteOutcome;
 use model::{ApiError, CallOptions, Code, Consistency, Written};
 use view_model::keys::deletes::Deletes;
+use view_model::keys::edit_base::EditBase;
 use view_model::navigation::replays::ReplayInput;
 use view_model::write_result::RequestKind;
 
@@ -26,6 +30,8 @@ pub struct Form {
     pub replay: Replay,
     pub key: RwSignal<String>,
     pub value: RwSignal<String>,
+    /// The example in the value's field.
+    pub example: Example,
     pub choice: Choice,
     pub action: ActionStatus,
     pub last: LastRequest,
@@ -33,8 +39,7 @@ pub struct Form {
     pub typed: StoredValue<String>,
     /// With the paper's rules, a put that has failed or waits, to send it again.
     pub unanswered: RwSignal<Option<(String, String)>>,
-    /// The key that is being edited, and the value on which the edit is based.
-    pub edited: StoredValue<Option<(String, String)>>,
+    pub edit: StoredValue<EditBase>,
     pub deletes: RwSignal<Deletes>,
     /// A sentence about the row that was last pressed in the list of keys. The next request clears it.
     pub remark: RwSignal<Option<String>>,
@@ -46,11 +51,6 @@ impl Form {
         self.replay.send(ReplayInput::WriteBegan);
         self.unanswered.set(None);
         self.remark.set(None);
-        if request.kind != RequestKind::Edit {
-            self.edited
-                .write_value()
-                .take_if(|(key, _)| *key == request.key);
-        }
         self.last.begin(request)
     }
 
@@ -71,42 +71,71 @@ impl Form {
 
     /// Writes a value. An edit of a listed key is sent as a compare-and-swap, so that it can't replace a newer value unnoticed.
     pub fn put(self, write: (String, String), node: Option<u64>) {
-        let original = self.edited.get_value().filter(|(key, _)| *key == write.0);
-        let mut request = Request::put(&write.0, &write.1);
-        if original.is_some() {
-            request.kind = RequestKind::Edit;
-        }
-        let begun = self.begin_write(request);
+        let number = self.edit.write_value().on_write(&write.0, &write.1);
+        let expected = self.edit.read_value().expected(number);
+        self.send_put(number, expected, write, node);
+    }
+
+    /// `number` is the one that [`EditBase`] has given the write.
+    fn send_put(
+        self,
+        number: u64,
+        expected: Option<String>,
+        write: (String, String),
+        node: Option<u64>,
+    ) {
+        let settle = move |has_effect| self.edit.write_value().on_outcome(number, has_effect);
+        let begun = self.begin_write(match &expected {
+            Some(expected) => Request::swap(&write.0, Some(expected), &write.1),
+            None => Request::put(&write.0, &write.1),
+        });
         self.typed.set_value(write.0.clone());
         self.unanswered.set(Some(write.clone()));
         self.action.run(async move {
             let start_ms = clock::ticking_ms();
-            let options = begun.follow(CallOptions {
+            let options = CallOptions {
                 node,
                 ..self.choice.options()
+            };
+            let options = begun.follow_with(options, move |outcome| {
+                if let WriteOutcome::Committed { effect: Some(true), .. } = outcome {
+                    settle(true);
+                }
             });
             let (key, value) = (&write.0, write.1.clone().into());
             let data = &self.client.cluster().data;
             let call = async {
-                match original.clone() {
-                    Some((_, expected)) => data.cas(key, Some(expected.into()), value, options).await,
+                match expected.clone() {
+                    Some(expected) => data.cas(key, Some(expected.into()), value, options).await,
                     None => data.put(key, value, options).await,
                 }
             };
-            let result = self.requests.track(pair(key, &write.1), node, if_changed, call).await;
+            let result = self.requests.track(pair(key, &write.1), options, if_changed, call).await;
             self.finish(&begun, &result);
             // Sending a bad key again wouldn't help.
             let is_settled = result.as_ref().err().is_none_or(|error| error.code == Code::BadArgument);
             if is_settled && begun.is_last() {
                 self.unanswered.set(None);
             }
+            if result.as_ref().is_err_and(ApiError::says_nothing_happened) {
+                settle(false);
+            }
             let written = result?;
             let mut said = committed(self.client, written, start_ms, "");
-            if original.is_some() && !written.effect {
+            let Some(expected) = expected.filter(|_| !written.effect) else {
+                settle(true);
+                if self.example.text() == Some(&write.1) {
+                    self.next_example();
+                }
+                return Ok(said);
+            };
+            let next = self.edit.write_value().on_mismatch(number, expected);
+            if next.is_some() {
+                // The new request takes the place of this one's result.
+                self.send_put(number, next, write, node);
+            } else {
                 said.sentence = "The key has changed since you copied it. To edit its new value, click its row.".to_owned();
                 said.next = Some(self.overwrite(write, node));
-            } else if original.is_some() && self.edited.get_value() == original {
-                self.edited.set_value(Some(write));
             }
             Ok(said)
         });
@@ -116,9 +145,20 @@ impl Form {
         FollowUp {
             label: "Overwrite it",
             run: Arc::new(move |_| {
-                self.edited.set_value(None);
-                self.put(write.clone(), node);
+                let number = self.edit.write_value().on_write(&write.0, &write.1);
+                self.send_put(number, None, write.clone(), node);
             }),
+        }
+    }
+
+    /// Puts the next example into the value's field, unless a person has typed there.
+    pub(super) fn next_example(self) {
+        if let Some(next) = self.example.advance() {
+            self.value.set(next.to_owned());
+            // The new text has lost the selection, and typing must still replace it.
+            self.example
+                .will_select
+                .set_value(focused_textarea().is_some());
         }
     }
 
@@ -136,7 +176,7 @@ impl Form {
                 .requests
                 .track(
                     with_verb("read", &key),
-                    options.node,
+                    options,
                     |_| Outcome::Answered,
                     cluster.data.get(&key, options),
                 )
@@ -161,7 +201,8 @@ impl Form {
             self.key.get_untracked(),
             self.value.get_untracked(),
         );
-        let begun = self.begin_write(Request::new(RequestKind::Swap, "swap", &key));
+        self.edit.write_value().end(&key);
+        let begun = self.begin_write(Request::swap(&key, expected.as_deref(), &value));
         self.action.run(async move {
             let start_ms = clock::ticking_ms();
             let options = begun.follow(self.choice.options());
@@ -173,7 +214,7 @@ impl Form {
             );
             let result = self
                 .requests
-                .track(with_verb("swap", &key), options.node, if_changed, cas)
+                .track(with_verb("swap", &key), options, if_changed, cas)
                 .await;
             self.finish(&begun, &result);
             let if_unchanged = match expected {

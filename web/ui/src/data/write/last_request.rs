@@ -10,7 +10,7 @@ use crate::state::unanswered::UnansweredWrites;
 use crate::widgets::action::{ActionMessage, ActionStatus, Title};
 use crate::widgets::visible_text;
 use model::outcome::WriteOutcome;
-use model::recording::command::{BRIEF_MAX, brief_key};
+use model::recording::command::{BRIEF_MAX, brief_key, expectation};
 use model::{ApiError, CallOptions, Code, Written};
 use tabraft::text::shortened;
 use view_model::keys::order::{Progress, SentWrite, WriteOrder};
@@ -28,15 +28,20 @@ pub struct Request {
 
 impl Request {
     pub fn put(key: &str, value: &str) -> Self {
-        let label = format!(
-            "{} = {}",
-            plain(&brief_key(key)),
-            plain(&shortened(value, BRIEF_MAX))
-        );
         Self {
             kind: RequestKind::Put,
             key: key.to_owned(),
-            label,
+            label: format!("{} = {}", plain(&brief_key(key)), brief_value(value)),
+        }
+    }
+
+    /// Without `expected`, the key must not exist.
+    pub fn swap(key: &str, expected: Option<&str>, value: &str) -> Self {
+        let (expected, value) = (expectation(expected, brief_value), brief_value(value));
+        Self {
+            kind: RequestKind::Swap,
+            key: key.to_owned(),
+            label: format!("{}: {expected} → {value}", plain(&brief_key(key))),
         }
     }
 
@@ -47,6 +52,10 @@ impl Request {
             label: format!("{verb} {}", plain(&brief_key(key))),
         }
     }
+}
+
+fn brief_value(value: &str) -> String {
+    plain(&shortened(value, BRIEF_MAX))
 }
 
 #[derive(Clone, Copy)]

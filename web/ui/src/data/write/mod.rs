@@ -40,7 +40,7 @@ use view_model::navigation::control::Control;
 use view_model::nodes::menu::short_write;
 use view_model::text::figures;
 
-/// Each put takes the next of these, so that it changes what the nodes show.
+/// After each committed put, the form offers the next of these, so that the next put changes what the nodes show.
 const EXAMPLE_VALUES: &[&str] = &["hello", "hola", "ciao", "salut", "ahoj", "hej"];
 
 /// `show_steps` shows how the entry with this index went through the cluster.
@@ -67,21 +67,15 @@ pub fn Write(
         replay: Replay::get(),
         key,
         value,
+        example: a_value,
         choice,
         action,
         last: LastRequest::new(client, shown, action),
         typed,
         unanswered: RwSignal::new(None),
-        edited: StoredValue::new(None),
+        edit: StoredValue::default(),
         deletes: RwSignal::default(),
         remark: RwSignal::new(None),
-    };
-    let next_example = move || {
-        if let Some(next) = a_value.advance() {
-            value.set(next.to_owned());
-            // The new text has lost the selection, and typing must still replace it.
-            a_value.will_select.set_value(focused_textarea().is_some());
-        }
     };
     // Another tab or an earlier visit may have written the first example.
     Effect::new(move |_| {
@@ -96,13 +90,10 @@ pub fn Write(
             && a_value.at.get_value() == Some(0)
             && shown.status(|status| status.node(status.leader).is_some_and(has_example))
         {
-            next_example();
+            form.next_example();
         }
     });
-    let send_typed = move |node| {
-        form.put((key.get_untracked(), value.get_untracked()), node);
-        next_example();
-    };
+    let send_typed = move |node| form.put((key.get_untracked(), value.get_untracked()), node);
     let put = move |event: SubmitEvent| {
         event.prevent_default();
         send_typed(choice.node.get_untracked());
@@ -128,8 +119,9 @@ pub fn Write(
             focus_at_end(value_field, &pair.value);
             // The remark says that a value of the past replaces the present one.
             let original = (pair.key.clone(), pair.value.clone());
-            form.edited
-                .set_value((!pair.is_from_past).then_some(original));
+            form.edit
+                .write_value()
+                .on_copy((!pair.is_from_past).then_some(original));
             key.set(pair.key);
             value.set(pair.value);
         }

@@ -10,12 +10,16 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use crate::cluster::map::client::{Outcome, Request};
 use crate::state::live::Client;
 use crate::state::shown::Shown;
+use crate::state::unanswered::UnansweredWrites;
+use crate::widgets::action::Situation;
 use model::experiments::ledger::Ledger;
+use model::outcome::WriteOutcome;
 use model::recording::command::key_end;
-use model::{ApiError, Code, Written};
+use model::{ApiError, CallOptions, Code, Written};
 use tabraft::text::shortened;
 use view_model::text::bidi::isolated;
 use view_model::text::invisible::plain;
+use view_model::write_result::{RequestKind, UnansweredWrite};
 
 /// How long a person's answer stays before the counter's replace it.
 const SHOWN_FOR: Duration = Duration::from_secs(4);
@@ -29,6 +33,8 @@ pub struct Requests {
     own: RwSignal<Option<Request>>,
     is_recent: RwSignal<bool>,
     sent: StoredValue<u64>,
+    /// The ticket of `own`, if the tab follows it as a write.
+    ticket: StoredValue<Option<u64>>,
     /// Requests aren't recorded, so the past has none.
     pub shown: Memo<Option<Request>>,
 }
@@ -57,6 +63,8 @@ impl Requests {
                     && request.node != leader
             });
         });
+        let (sent, ticket) = (StoredValue::new(0), StoredValue::new(None));
+        let writes = UnansweredWrites::get();
         let shown = Memo::new(move |_| {
             if shown.is_past() {
                 return None;
@@ -65,17 +73,40 @@ impl Requests {
                 return of_counter(&ledger.read());
             }
             let mut request = own.get()?;
+            let known = |ticket| known_outcome(&writes.list.read(), ticket);
+            if let Some(outcome) = ticket.get_value().and_then(known) {
+                // The node that was asked hasn't answered, so it gets no line.
+                (request.node, request.outcome) = (0, outcome);
+            }
             if (request.node, request.outcome) == (0, Outcome::Waiting) {
                 // The client turns to another node when the status changes.
                 request.node = shown.status(|_| asked_node(client));
             }
             Some(request)
         });
+        // A request that has failed says nothing about a cluster that has changed since. A write stays while it is open.
+        let Situation(situation) = expect_context();
+        Effect::new(move |_| {
+            situation.with(|_| ());
+            let has_failed =
+                |it: &Request| matches!(it.outcome, Outcome::Failed | Outcome::Unknown);
+            let unanswered = writes.list.read();
+            let is_open =
+                |it: &UnansweredWrite| Some(it.number) == ticket.get_value() && it.is_open();
+            if own.read_untracked().as_ref().is_some_and(has_failed)
+                && !unanswered.iter().any(is_open)
+            {
+                let number = sent.get_value();
+                let forget = move || _ = own.write().take_if(|_| sent.get_value() == number);
+                set_timeout(forget, SHOWN_FOR);
+            }
+        });
         let requests = Self {
             client,
             own,
             is_recent,
-            sent: StoredValue::new(0),
+            sent,
+            ticket,
             shown,
         };
         window_event_listener_untyped(REQUEST, move |event| {
@@ -109,19 +140,24 @@ impl Requests {
                 })
         };
         // The experiment handles the result.
-        _ = self.track(text, node, |_| success, call).await;
+        let options = CallOptions {
+            node,
+            ..CallOptions::default()
+        };
+        _ = self.track(text, options, |_| success, call).await;
     }
 
-    /// Shows a call while it waits, and then its outcome. `node` is the one that a person has chosen.
+    /// Shows a call while it waits, and then its outcome, even if that becomes known only after a timeout.
     pub async fn track<T>(
         self,
         text: String,
-        node: Option<u64>,
+        CallOptions { node, ticket, .. }: CallOptions,
         success: impl FnOnce(&T) -> Outcome,
         call: impl Future<Output = Result<T, ApiError>>,
     ) -> Result<T, ApiError> {
         let (number, text) = (self.sent.get_value() + 1, isolated(&plain(&text)));
         self.sent.set_value(number);
+        self.ticket.set_value(ticket);
         self.is_recent.set(true);
         self.own.set(Some(Request {
             text: text.clone(),
@@ -152,6 +188,24 @@ impl Requests {
             SHOWN_FOR,
         );
         result
+    }
+}
+
+/// What has become of a write that got no answer, once that is certain.
+fn known_outcome(writes: &[UnansweredWrite], ticket: u64) -> Option<Outcome> {
+    let write = writes.iter().find(|write| write.number == ticket)?;
+    match (write.outcome.as_ref()?, write.kind) {
+        (
+            WriteOutcome::Committed {
+                effect: Some(false),
+                ..
+            },
+            RequestKind::Swap,
+        ) => Some(Outcome::Unchanged),
+        (WriteOutcome::Committed { effect: None, .. }, RequestKind::Swap) => None,
+        (WriteOutcome::Committed { .. }, _) => Some(Outcome::Saved),
+        (WriteOutcome::Discarded(_), _) => Some(Outcome::Discarded),
+        (WriteOutcome::Open(_) | WriteOutcome::Unknown(_), _) => None,
     }
 }
 
