@@ -5,20 +5,30 @@ use std::collections::VecDeque;
 /// How many of them are remembered.
 const INDICES_MAX: usize = 1_024;
 
-/// Their indices, oldest first.
 #[derive(Clone, Debug, Default)]
-pub(super) struct NoEffect(VecDeque<u64>);
+pub(super) struct NoEffect {
+    /// Oldest first.
+    indices: VecDeque<u64>,
+    /// From this index on, none is missing.
+    complete_from: Option<u64>,
+}
 
 impl NoEffect {
-    pub fn add(&mut self, index: u64) {
-        if self.0.len() == INDICES_MAX {
-            self.0.pop_front();
+    /// Call this for each entry that is applied.
+    pub fn note(&mut self, index: u64, has_effect: bool) {
+        self.complete_from.get_or_insert(index);
+        if has_effect {
+            return;
         }
-        self.0.push_back(index);
+        if self.indices.len() == INDICES_MAX {
+            self.complete_from = self.indices.pop_front().map(|dropped| dropped + 1);
+        }
+        self.indices.push_back(index);
     }
 
-    pub fn has(&self, index: u64) -> bool {
-        self.0.iter().any(|other| *other == index)
+    /// Whether an applied entry is one of them. `None` if that is no longer known.
+    pub fn has(&self, index: u64) -> Option<bool> {
+        (index >= self.complete_from?).then(|| self.indices.iter().any(|other| *other == index))
     }
 }
 

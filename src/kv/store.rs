@@ -87,21 +87,25 @@ impl Store {
             },
         };
         // A retry has the index of its first attempt.
-        if result.index != index
+        let is_idle = result.index != index
             || matches!(
                 result.outcome,
-                Outcome::Swapped(false) | Outcome::Refused(_)
-            )
-        {
-            self.no_effect.add(index);
-        }
+                Outcome::Swapped(false) | Outcome::Deleted { existed: false } | Outcome::Refused(_)
+            );
+        self.no_effect.note(index, !is_idle);
         result
     }
 
-    /// Whether the entry at this index is known to have been a compare-and-swap that didn't match, a retry, or a refused write.
-    /// A store remembers only the last 1,024 of those, and none from before its snapshot.
+    /// Whether the entry at this index is known to have been a compare-and-swap that didn't match, a delete of a missing key, a
+    /// retry, or a refused write.
     pub fn had_no_effect(&self, index: u64) -> bool {
-        self.no_effect.has(index)
+        self.had_effect(index) == Some(false)
+    }
+
+    /// Whether the write in an applied entry had an effect. `None` if the store was restored from a later snapshot, or has since
+    /// applied more than 1,024 entries without an effect.
+    pub fn had_effect(&self, index: u64) -> Option<bool> {
+        self.no_effect.has(index).map(|has_none| !has_none)
     }
 
     fn write(&mut self, op: Op) -> Outcome {
@@ -297,6 +301,26 @@ mod tests {
             [3, 5, 6]
         );
         assert_eq!(Store::restore(store.image()), Some(store));
+    }
+
+    #[test]
+    fn an_effect_is_unknown_once_the_store_may_have_forgotten_it() {
+        let mut log = Log::new();
+        let delete = || Op::Delete {
+            key: "a".to_owned(),
+        };
+        let (key, value) = ("a".to_owned(), "1".into());
+        log.write(1, 1, Op::Put { key, value });
+        log.write(2, 2, delete());
+        log.write(3, 3, delete());
+        let effects = |store: &Store| [4, 5].map(|index| store.had_effect(index));
+        assert_eq!(effects(&log.store), [Some(true), Some(false)]);
+        assert_eq!(
+            effects(&Store::restore(log.store.image()).unwrap()),
+            [None; 2]
+        );
+        (4..2_000).for_each(|seq| _ = log.write(seq, seq, delete()));
+        assert_eq!(effects(&log.store), [None; 2]);
     }
 
     /// A store with one session, and the index of the next entry.

@@ -63,17 +63,22 @@ impl Follower {
 
     /// Takes the answers to one round of questions, each with its node.
     pub fn on_findings(&mut self, status: &Status, findings: &[(u64, Finding)]) -> WriteOutcome {
+        // A node that got the entry with a snapshot doesn't know its effect, but another may.
+        let applied = findings.iter().filter_map(|(_, finding)| match *finding {
+            Finding::Applied { index, effect } => Some((index, effect)),
+            _ => None,
+        });
+        if let Some((index, effect)) = applied.min_by_key(|(_, effect)| effect.is_none()) {
+            return WriteOutcome::Committed { index, effect };
+        }
         let mut held = Vec::new();
         let mut is_given_up = false;
         for &(node, finding) in findings {
             let applied = match finding {
-                Finding::Applied { index, effect } => {
-                    return WriteOutcome::Committed { index, effect };
-                }
                 Finding::Ignored { index } => {
                     return WriteOutcome::Discarded(Discarded::Ignored { index });
                 }
-                Finding::Forgotten => continue,
+                Finding::Applied { .. } | Finding::Forgotten => continue,
                 Finding::GivenUp { applied } => {
                     is_given_up = true;
                     applied

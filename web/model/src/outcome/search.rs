@@ -105,7 +105,7 @@ impl Search {
             } else {
                 Finding::Applied {
                     index,
-                    effect: None,
+                    effect: node.store().had_effect(index),
                 }
             };
         }

@@ -22,7 +22,7 @@ pub enum Outcome {
     Saved,
     Answered,
     Failed,
-    /// A write got no answer, and the nodes have since shown that it was committed without an effect, or discarded.
+    /// A compare-and-swap didn't match.
     Unchanged,
     Discarded,
     Unknown,

@@ -218,7 +218,7 @@ pub fn if_changed(written: &Written) -> Outcome {
     if written.effect {
         Outcome::Saved
     } else {
-        Outcome::Answered
+        Outcome::Unchanged
     }
 }
 
