@@ -65,6 +65,9 @@ impl Cluster {
         measure.watch();
         end_when_left(kind);
         spawn_local(async move {
+            if let Err(error) = page.check_target() {
+                return page.set_ready(Err(error));
+            }
             if capabilities.reset {
                 reset.join().await;
             }

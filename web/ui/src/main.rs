@@ -51,9 +51,10 @@ fn main() {
 }
 
 /// Replaces the loading text of `index.html` by the page, which then follows `cluster`. If views
-/// are switched off, shows only a sentence.
+/// are switched off, or if there is no cluster to show, shows only a sentence.
 fn mount(cluster: Cluster) {
-    if cluster.page.settings().view == View::None {
+    let target = cluster.page.check_target();
+    if target.is_ok() && cluster.page.settings().view == View::None {
         if let Some(text) = document().get_element_by_id("loading-text") {
             text.set_text_content(Some(PLAIN));
             // The page did start, so `loading.js` must not report here that it didn't.
@@ -63,6 +64,17 @@ fn mount(cluster: Cluster) {
     }
     if let Some(loading) = document().get_element_by_id("loading") {
         loading.remove();
+    }
+    if let Err(error) = target {
+        return mount_to_body(move || {
+            view! {
+                <main class="no-cluster" data-testid="no-cluster">
+                    <h1>"tabraft"</h1>
+                    <p role="alert">{error.message}</p>
+                    <p>"Correct the URL, or " <a href="?">"open the default cluster"</a> "."</p>
+                </main>
+            }
+        });
     }
     widgets::input::guard_input_methods();
     match cluster.page.settings().simulation.story {

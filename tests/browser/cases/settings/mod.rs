@@ -1,7 +1,9 @@
 //! Who decides which settings the nodes have, and what may run at the same time.
 
 pub mod activities;
+pub mod every_link;
 pub mod layers;
+pub mod links;
 
 use tabraft_browser_tests::entry;
 use tabraft_browser_tests::runner::{ALL, CHROMIUM, Entry};
@@ -12,6 +14,10 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, layers::unequal_nodes_are_named).quick(),
     entry!(CHROMIUM of ALL, layers::a_link_opens_the_same_set_up_again),
     entry!(CHROMIUM of ALL, layers::the_delay_lies_below_faults),
+    entry!(CHROMIUM of ALL, links::a_link_cannot_relax_a_cluster).quick(),
+    entry!(CHROMIUM of ALL, links::every_tab_shows_a_relaxed_cluster),
+    entry!(CHROMIUM of ALL, links::a_links_settings_end_with_its_tab).quick(),
+    entry!(CHROMIUM of ALL, links::a_mistyped_link_joins_nothing).quick(),
     entry!(CHROMIUM of ALL, activities::conditions_reach_all_nodes_and_end).quick(),
     entry!(CHROMIUM of ALL, activities::a_refused_start_leaves_the_conditions_alone),
     entry!(CHROMIUM of ALL, activities::only_one_of_two_rivals_starts),

@@ -202,8 +202,10 @@ pub fn parameters(data: &[u8]) {
     }
     // Each parameter alone must be accepted, or named in a notice.
     for (name, value) in pairs {
-        let (alone, notices) = Settings::from_parameters([(name.clone(), value.clone())]);
+        let (mut alone, mut notices) = Settings::from_parameters([(name.clone(), value.clone())]);
+        let unclear_target = alone.unclear_target.take();
         assert!(notices.is_empty() || alone == Settings::default());
+        notices.extend(unclear_target);
         assert!(notices.iter().all(|notice| notice.contains(&name)));
     }
 }

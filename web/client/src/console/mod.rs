@@ -69,7 +69,12 @@ impl Api {
     }
 
     fn insert(&self, name: &'static str, call: Call) {
+        let page = self.cluster.page;
         let function = variadic(move |arguments| {
+            // Some calls need only the cluster's name, and don't wait for `ready`.
+            if let Err(error) = page.check_target() {
+                return Promise::reject(&thrown(&error));
+            }
             let result = call(Arguments(arguments, name));
             future_to_promise(async move { result.await.map_err(|error| thrown(&error)) })
         });

@@ -8,14 +8,16 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::nodes::Nodes;
 use super::peers::Peers;
-use crate::page::{address, reload, stored_settings};
+use crate::page::{address, stored_settings};
 use browser::clock::wall_ms;
 use browser::lock::{self, Mode};
 use model::api::notice::Cause;
 use model::protocol::messages::TabMessage;
+use model::protocol::names;
 use model::recording::event::Occurrence;
 use model::settings::activity::{Activity, Kind};
 use model::settings::layers::{Differences, Message};
+use model::settings::merged::Stamp;
 use model::{ApiError, Change, Update};
 
 /// How long the conditions of a portable experiment outlast its tab, so that the next tab can take it over.
@@ -51,18 +53,6 @@ impl LiveSettings {
         self.nodes.update_all().await
     }
 
-    /// Stores the settings of this tab's address, before it opens another page for the same cluster.
-    pub fn adopt_address(self) {
-        if let Some(connection) = self.peers.connection() {
-            let message = self
-                .peers
-                .page
-                .layers()
-                .adopt_address(wall_ms(), &connection.tabs.tab);
-            self.publish([message]);
-        }
-    }
-
     pub fn differences(self) -> Differences {
         self.peers
             .page
@@ -96,7 +86,20 @@ impl LiveSettings {
         {
             self.end_with_lock(activity.clone());
         }
+        if let Message::UrlOpened(url) = &message
+            && !self.peers.page.layers().has_shared_url(&url.opened)
+        {
+            spawn_local(self.end_with_tab(url.opened.clone()));
+        }
         self.apply(message);
+    }
+
+    /// Ends the settings of another tab's URL once that tab is closed.
+    async fn end_with_tab(self, opened: Stamp) {
+        let name = names::shared_url_lock(&self.peers.page.name, &opened.1);
+        drop(lock::acquire(&name, Mode::Shared).await);
+        let at_ms = wall_ms() as u64;
+        self.apply(Message::UrlClosed { opened, at_ms });
     }
 
     /// Ends an activity in this tab once nobody holds its lock.
@@ -116,12 +119,12 @@ impl LiveSettings {
 
     fn apply(self, message: Message) {
         let page = self.peers.page;
-        let (before, stored, mut gone) = {
+        let (before, stored, url) = {
             let layers = page.layers();
             (
                 layers.get().clone(),
                 layers.to_store(),
-                layers.parameters().to_vec(),
+                layers.to_write_in_url(),
             )
         };
         if let Err(wanted) = page.settings.borrow_mut().handle(message) {
@@ -133,10 +136,10 @@ impl LiveSettings {
         if stored != page.layers().to_store() {
             self.store();
         }
-        gone.retain(|parameter| !page.layers().parameters().contains(parameter));
+        let next_url = page.layers().to_write_in_url();
         // A simulation keeps its address, because a reload begins it again.
-        if !gone.is_empty() && !page.capabilities.time {
-            address::remove(&gone);
+        if next_url != url && !page.capabilities.time {
+            address::set_settings(&next_url);
         }
         if before != page.settings() {
             self.peers.on_state_changed();
@@ -165,21 +168,25 @@ impl LiveSettings {
         self.report();
     }
 
-    /// Shares those settings of the address that apply to all tabs.
+    /// Shares those settings of the URL that apply to all tabs, for as long as this tab is open.
     pub(super) fn open(self) {
         let Some(connection) = self.peers.connection() else {
             return;
         };
-        let message = self.peers.page.settings.borrow_mut().open(
-            wall_ms(),
-            &connection.tabs.tab,
-            reload::is_reload(),
-        );
-        if let Some(message) = message {
-            self.store();
-            self.peers.send(TabMessage::Settings(message));
-        }
-        self.peers.page.updates.publish(Update::Settings);
+        let page = self.peers.page;
+        let shared = page.layers().share_url(wall_ms(), &connection.tabs.tab);
+        let Some(message) = shared.map(Message::UrlOpened) else {
+            return page.updates.publish(Update::Settings);
+        };
+        self.apply(message.clone());
+        spawn_local(async move {
+            let name = names::shared_url_lock(&page.name, &connection.tabs.tab);
+            // In a room, the lock is lost whenever the connection is.
+            while let Ok(Some(held)) = lock::acquire(&name, Mode::Wait).await {
+                self.peers.send(TabMessage::Settings(message.clone()));
+                held.lost().await;
+            }
+        });
     }
 
     /// Applies the settings that were stored for this cluster.

@@ -8,7 +8,7 @@ use model::experiments::measure::repairs::Repairs;
 use model::experiments::measure::row::Discarded;
 use model::experiments::measure::trial::Observed;
 use model::recording::event::EventCode;
-use model::settings::{Durability, Settings};
+use model::settings::Settings;
 use model::{ApiError, Code, DiskFault, FaultyLink, LinkFault, State};
 
 pub fn observe(control: &Control) -> Observed {
@@ -22,7 +22,7 @@ pub fn observe(control: &Control) -> Observed {
     let is_confirmed = layers.confirms(&status.ids(|node| node.member && node.is_hosted()));
     Observed {
         faults: Fault::find(&status, &links),
-        conditions: conditions(control, layers.get().clone(), &status),
+        conditions: conditions(control, layers.get(), &status),
         obstacle: has_load
             .then_some(Discarded::Load)
             .or((!is_confirmed).then_some(Discarded::Disturbed)),
@@ -30,19 +30,8 @@ pub fn observe(control: &Control) -> Observed {
     }
 }
 
-/// No activity can set the durability, so a row names the one that the nodes have reported.
-pub fn conditions(control: &Control, mut settings: Settings, status: &model::Status) -> Conditions {
-    let durability = control
-        .peers
-        .page
-        .layers()
-        .durability(&status.ids(|node| node.member));
-    settings.durability = durability.unwrap_or(Durability::Strict);
-    let mut conditions = Conditions::new(&settings, status, &control.peers.state().links.faults());
-    conditions
-        .other
-        .extend(durability.is_none().then(|| "mixed durability".to_owned()));
-    conditions
+pub fn conditions(control: &Control, settings: &Settings, status: &model::Status) -> Conditions {
+    Conditions::new(settings, status, &control.peers.state().links.faults())
 }
 
 /// Each direction between two members, with its own fault.

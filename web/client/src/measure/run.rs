@@ -200,7 +200,7 @@ impl<'a> Run<'a> {
                 .map_err(ApiError::bad_argument)?;
             let place = self.add_row(
                 planned.failure,
-                health::conditions(control, settings, &control.status()),
+                health::conditions(control, &settings, &control.status()),
                 false,
             );
             let row = &mut self.rows.borrow_mut()[place];

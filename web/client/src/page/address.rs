@@ -2,7 +2,7 @@
 
 use browser::frame;
 use model::settings::address::{Address, RUN, split};
-use model::{ApiError, Code};
+use model::{ApiError, Change, Code};
 use wasm_bindgen::prelude::*;
 
 use super::window;
@@ -22,11 +22,9 @@ pub fn replace(url: &str) {
     _ = replace_state(JsValue::NULL, "", url);
 }
 
-/// Removes parameters from the page's URL, so that a reload doesn't bring them back.
-pub fn remove(names: &[String]) {
-    let mut address = current();
-    names.iter().for_each(|name| address.remove(&[name]));
-    replace(&address.write());
+/// Replaces the settings in the page's URL, so that a reload doesn't undo a visitor's change.
+pub fn set_settings(settings: &Change) {
+    replace(&current().with_settings(settings).write());
 }
 
 /// Changes which nodes this tab's URL names. Without any, the tab hosts what no other does.
@@ -103,8 +101,7 @@ pub fn open(link: &str) {
     }
 }
 
-/// The page's URL with `host` set to one node. Other parameters are kept, except `experiment`, and the
-/// settings that the cluster stores.
+/// The page's URL with `host` set to one node. Other parameters are kept, except `experiment`.
 ///
 /// # Errors
 /// `FRAMED` if a page at that URL couldn't take over the node; `BROWSER` if the page's URL can't be read, here and below.
@@ -130,15 +127,12 @@ pub(crate) fn for_window(cluster: &str, id: u64) -> Result<String, ApiError> {
 /// The URL that opens another cluster and hosts it.
 pub fn for_cluster(cluster: &str) -> Result<String, ApiError> {
     let mut address = for_tab(cluster, "auto");
-    address.remove(&["nodes", "archive", "question", "answer"]);
+    address.remove(&["nodes", "archive", "durability", "question", "answer"]);
     url(&address)
 }
 
 fn for_tab(cluster: &str, host: &str) -> Address {
-    let mut address = current()
-        .without_anchor()
-        .without_node_view()
-        .without_live_settings();
+    let mut address = current().without_anchor().without_node_view();
     address.remove(&["experiment", RUN]);
     address.set("cluster", cluster);
     address.set("host", host);

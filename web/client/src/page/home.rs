@@ -2,16 +2,18 @@
 
 use super::{address, lost_cluster};
 use browser::web_storage;
+use model::Change;
 use model::protocol::storage_keys::HOME;
 use model::settings::address::Address;
 
 /// Without storage, lessons lead back to the default cluster.
 pub fn remember() {
-    let mut home = address::current().without_anchor().without_live_settings();
+    let mut home = address::current().without_anchor();
     home.remove(&["experiment", "open", "question", "answer"]);
     _ = web_storage::session().map(|storage| storage.set_item(HOME, &home.write()));
-    // For a lesson in a new tab, which must not take this tab's nodes.
+    // For a lesson in a new tab, which must not take this tab's nodes or the settings in its URL.
     home.remove(&["host"]);
+    let home = home.with_settings(&Change::default());
     _ = web_storage::local().map(|storage| storage.set_item(HOME, &home.write()));
 }
 

@@ -78,6 +78,16 @@ impl PageState {
             .unwrap_or_else(|| Err(ApiError::closed()))
     }
 
+    /// Fails with `BAD_ARGUMENT` if the URL doesn't say which data to open.
+    pub fn check_target(&self) -> Result<(), ApiError> {
+        match &self.layers().get().unclear_target {
+            Some(why) => Err(ApiError::bad_argument(format!(
+                "This tab has not opened any cluster. {why}"
+            ))),
+            None => Ok(()),
+        }
+    }
+
     /// After an error, the page stays closed.
     pub(crate) fn set_ready(&self, result: Ready) {
         if !self.is_closed() {

@@ -15,6 +15,8 @@ pub enum Cause {
     Error(Code),
     BadParameter,
     SettingsIgnored,
+    /// The cluster was created with relaxed durability.
+    Relaxed,
     /// The browser had a cluster of this name, and its data is gone.
     LostCluster,
     AllStopped,

@@ -112,6 +112,11 @@ pub fn alive_lock_of_tab(cluster: &str, tab: &str) -> String {
     format!("tabraft:{cluster}:page:{tab}")
 }
 
+/// Held by a tab whose [URL sets something for all tabs](crate::settings::layers::SharedUrl).
+pub fn shared_url_lock(cluster: &str, tab: &str) -> String {
+    format!("tabraft:{cluster}:url:{tab}")
+}
+
 /// How the names of nodes' windows begin.
 pub const OUR_WINDOWS: &str = "tabraft-window:";
 

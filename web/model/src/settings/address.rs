@@ -10,6 +10,7 @@ mod tests;
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine as _};
 
 use self::percent::encode;
+use crate::Change;
 
 const BEGIN: &str = "begin";
 const END: &str = "end";
@@ -80,10 +81,13 @@ impl Address {
         self
     }
 
-    /// For the page's own links. A cluster stores these settings, and an address would override later changes.
-    pub fn without_live_settings(mut self) -> Self {
+    /// Replaces the parameters of all settings that can change while the cluster runs.
+    pub fn with_settings(mut self, settings: &Change) -> Self {
         self.parameters
             .retain(|(name, _)| !super::layers::is_live(name));
+        for (name, value) in settings.values() {
+            self.set(name, value);
+        }
         self
     }
 

@@ -79,6 +79,10 @@ impl Change {
         self.0.keys().copied()
     }
 
+    pub fn values(&self) -> impl Iterator<Item = (&'static str, &str)> {
+        self.0.iter().map(|(name, value)| (*name, value.as_str()))
+    }
+
     /// Splits this into one change per setting.
     pub fn parts(self) -> impl Iterator<Item = Self> {
         self.0.into_iter().map(|part| Self(BTreeMap::from([part])))

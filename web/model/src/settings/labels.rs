@@ -22,7 +22,7 @@ const TABLE: [(&str, &str, &str); 19] = [
     (
         "durability",
         "Durability",
-        "With strict, a write counts once it is flushed to disk. With relaxed, it counts earlier, so a power cut can undo it.",
+        "With strict, a write counts once it is flushed to disk. With relaxed, it counts earlier, so a power cut can undo it. Applies only when a new cluster is created.",
     ),
     ("rules", "Preset", ""),
     (

@@ -1,4 +1,5 @@
-//! The one owner of a tab's settings. [`in_force`] computes them from four layers.
+//! The one owner of a tab's settings. [`in_force`] computes them from four layers: the defaults, the cluster, this tab's URL
+//! and a running activity. Only the visitor's own changes are stored. What a URL sets ends with its tab.
 //!
 //! Only a [`Message`] changes a layer. A tab handles its own messages, and sends them to all others.
 
@@ -9,7 +10,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Durability, LINK_NAMES, RULE_NAMES, Setting, Settings};
+use super::{LINK_NAMES, RULE_NAMES, Setting, Settings};
 use crate::protocol::names::TabId;
 use crate::settings::activity::{Activity, ActivityId, Kind};
 use crate::settings::merged::{self, Configured, Stamp};
@@ -48,7 +49,16 @@ fn is_for_all_tabs(parameter: &str) -> bool {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     /// Changes of the cluster's settings. Those that a visitor has just `chosen` leave every address.
-    Changed { changes: Configured, chosen: Change },
+    Changed {
+        changes: Configured,
+        chosen: Change,
+    },
+    UrlOpened(SharedUrl),
+    /// Its tab was closed, as this tab has noticed at that time.
+    UrlClosed {
+        opened: Stamp,
+        at_ms: u64,
+    },
     /// It has begun, or has new conditions.
     Activity(Activity),
     /// The time is on the cluster's clock. It is `None` if a tab has only noticed that the activity's lock is free.
@@ -57,8 +67,14 @@ pub enum Message {
     Report {
         nodes: Vec<u64>,
         settings: Change,
-        durability: Durability,
     },
+}
+
+/// The settings that one tab's URL gives to all tabs. They override earlier changes for as long as that tab is open.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct SharedUrl {
+    pub opened: Stamp,
+    settings: Change,
 }
 
 /// The nodes that run with other settings than this tab, and this tab's values of those settings.
@@ -74,30 +90,41 @@ pub struct Layers {
     /// The cluster's layer: what earlier visits have stored, and what any tab has changed since.
     stored: Change,
     changes: Configured,
-    /// The address's layer: the values with which the tab was opened, as far as these parameters imply them.
-    opened_with: Change,
-    parameters: Vec<String>,
+    /// The cluster's layer also has these, of all open tabs, but they aren't stored.
+    shared_urls: Vec<SharedUrl>,
+    /// When one of their tabs was last opened or closed.
+    urls_changed_ms: u64,
+    /// The values that this tab's URL implies, without the settings that a visitor has changed since.
+    url: Change,
+    /// The part of the URL that is shared with all tabs. The rest is the URL's layer.
+    for_all_tabs: Change,
     activities: Vec<Activity>,
     /// The measurement whose conditions a visitor's change has ended.
     interrupted: Option<ActivityId>,
     newest_ms: u64,
     last_end: Option<(ActivityId, f64)>,
-    reports: BTreeMap<u64, (Change, Durability)>,
+    reports: BTreeMap<u64, Change>,
     current: Settings,
 }
 
 impl Layers {
     /// `url` was read from an address with these parameters.
     pub fn new<'a>(url: Settings, parameters: impl Iterator<Item = &'a str>) -> Self {
+        let parameters = Vec::from_iter(parameters);
+        let implied_by = |is_wanted: fn(&str) -> bool| {
+            Change::to(&url).only(|name| {
+                let gives = |parameter: &&str| is_wanted(parameter) && implies(parameter, name);
+                parameters.iter().any(gives)
+            })
+        };
         Self {
             defaults: url.clone(),
             stored: Change::default(),
             changes: Configured::default(),
-            opened_with: Change::to(&url),
-            parameters: parameters
-                .filter(|parameter| is_live(parameter))
-                .map(str::to_owned)
-                .collect(),
+            shared_urls: Vec::new(),
+            urls_changed_ms: 0,
+            url: implied_by(|_| true),
+            for_all_tabs: implied_by(is_for_all_tabs),
             activities: Vec::new(),
             interrupted: None,
             newest_ms: 0,
@@ -127,7 +154,7 @@ impl Layers {
         in_force(
             &self.defaults,
             self.cluster(),
-            self.address(|_| true),
+            self.url.only(|name| !self.for_all_tabs.has(name)),
             conditions.unwrap_or_default(),
         )
     }
@@ -140,25 +167,27 @@ impl Layers {
     }
 
     fn cluster(&self) -> Change {
-        self.stored.clone().then(self.changes.all())
+        let mut changes = self.changes.clone();
+        for url in &self.shared_urls {
+            changes.set(&url.opened, url.settings.clone());
+        }
+        self.stored.clone().then(changes.all())
     }
 
-    fn address(&self, is_wanted: fn(&str) -> bool) -> Change {
-        self.opened_with.only(|name| {
-            self.parameters
-                .iter()
-                .any(|parameter| is_wanted(parameter) && implies(parameter, name))
-        })
+    /// The settings that this tab's URL must name, so that a reload changes nothing.
+    pub fn to_write_in_url(&self) -> Change {
+        // Otherwise `rules` would bring back its own values for these.
+        let is_implied = |name: &str| self.url.has("rules") && implies("rules", name);
+        self.changes.all().only(is_implied).then(self.url.clone())
     }
 
-    /// The parameters of settings that are still in this tab's address.
-    pub fn parameters(&self) -> &[String] {
-        &self.parameters
+    pub fn has_shared_url(&self, opened: &Stamp) -> bool {
+        self.shared_urls.iter().any(|url| url.opened == *opened)
     }
 
-    /// When a visitor last changed a setting, in any tab, in Unix milliseconds. 0 if this tab knows of no change.
+    /// When a visitor or a URL last changed a setting, in any tab, in Unix milliseconds. 0 if this tab knows of no change.
     pub fn changed_ms(&self) -> f64 {
-        self.changes.newest() as f64
+        self.changes.newest().max(self.urls_changed_ms) as f64
     }
 
     /// The last activity whose tab has reported its end, and the time of that end.
@@ -168,7 +197,7 @@ impl Layers {
 
     /// What to store for the next visit.
     pub fn to_store(&self) -> Change {
-        Settings::default().less(&self.cluster())
+        Settings::default().less(&self.stored.clone().then(self.changes.all()))
     }
 
     pub fn activities(&self) -> &[Activity] {
@@ -231,7 +260,7 @@ impl Layers {
     /// Compares this tab with those of these nodes that have reported.
     pub fn differences(&self, nodes: &[u64]) -> Differences {
         let (here, mut found) = (Change::to(&self.current), Differences::default());
-        for (id, (there, _)) in &self.reports {
+        for (id, there) in &self.reports {
             if nodes.contains(id) && *there != here {
                 let other = self.current.less(there);
                 found.here = found.here.then(here.only(|name| other.has(name)));
@@ -244,18 +273,9 @@ impl Layers {
     /// Whether all these nodes have reported the settings that are in force here.
     pub fn confirms(&self, nodes: &[u64]) -> bool {
         let here = Change::to(&self.current);
-        nodes.iter().all(|id| {
-            self.reports
-                .get(id)
-                .is_some_and(|(there, _)| *there == here)
-        })
-    }
-
-    /// What these nodes have reported, unless they differ.
-    pub fn durability(&self, nodes: &[u64]) -> Option<Durability> {
-        let mut all = nodes.iter().filter_map(|id| Some(self.reports.get(id)?.1));
-        let first = all.next().unwrap_or(self.current.durability);
-        all.all(|other| other == first).then_some(first)
+        nodes
+            .iter()
+            .all(|id| self.reports.get(id).is_some_and(|there| *there == here))
     }
 }
 
@@ -263,12 +283,6 @@ impl Layers {
 impl Layers {
     fn stamp(&self, now_ms: f64, tab: &TabId) -> Stamp {
         merged::stamp(now_ms, self.newest_ms.max(self.changes.newest()), tab)
-    }
-
-    fn changed(&self, now_ms: f64, tab: &TabId, change: Change, is_choice: bool) -> Message {
-        let (chosen, mut changes) = (change.only(|_| is_choice), self.changes.clone());
-        changes.set(&self.stamp(now_ms, tab), change);
-        Message::Changed { changes, chosen }
     }
 
     /// A visitor's change. Experiments ask people to change their conditions, so that part ends with the experiment.
@@ -281,13 +295,21 @@ impl Layers {
             messages.extend(self.revise(now_ms, tab, id, next));
             change = change.only(|name| !conditions.has(name));
         }
-        messages.push(self.changed(now_ms, tab, change, true));
+        let mut changes = self.changes.clone();
+        changes.set(&self.stamp(now_ms, tab), change.clone());
+        messages.push(Message::Changed {
+            changes,
+            chosen: change,
+        });
         messages
     }
 
-    /// Makes this tab's address the cluster's settings, so that a page that it opens needs no parameters.
-    pub fn adopt_address(&self, now_ms: f64, tab: &TabId) -> Message {
-        self.changed(now_ms, tab, self.address(|_| true), false)
+    /// The part of this tab's URL that applies to all tabs, if there is any.
+    pub fn share_url(&self, now_ms: f64, tab: &TabId) -> Option<SharedUrl> {
+        (!self.for_all_tabs.is_empty()).then(|| SharedUrl {
+            opened: self.stamp(now_ms, tab),
+            settings: self.for_all_tabs.clone(),
+        })
     }
 
     /// Replaces the conditions of an activity.
@@ -323,7 +345,6 @@ impl Layers {
         Message::Report {
             nodes,
             settings: Change::to(&self.current),
-            durability: self.current.durability,
         }
     }
 
@@ -335,6 +356,7 @@ impl Layers {
         };
         [changed]
             .into_iter()
+            .chain(self.shared_urls.iter().cloned().map(Message::UrlOpened))
             .chain(self.activities.iter().cloned().map(Message::Activity))
             .collect()
     }
@@ -355,32 +377,22 @@ impl Layers {
         Ok(())
     }
 
-    /// Gives the cluster those settings of the address that apply to all tabs. Returns the message for the other tabs.
-    pub fn open(&mut self, now_ms: f64, tab: &TabId, is_reload: bool) -> Option<Message> {
-        let shared = Some(self.address(is_for_all_tabs)).filter(|shared| !shared.is_empty())?;
-        let message = self.changed(now_ms, tab, shared.clone(), !is_reload);
-        self.changes.set(&self.stamp(now_ms, tab), shared);
-        Some(message)
-    }
-
     pub fn handle(&mut self, message: Message) -> Result<(), String> {
         match message {
             Message::Changed { changes, chosen } => self.on_changed(changes, &chosen)?,
+            Message::UrlOpened(url) => self.on_url_opened(url)?,
+            Message::UrlClosed { opened, at_ms } => {
+                self.shared_urls.retain(|url| url.opened != opened);
+                self.urls_changed_ms = self.urls_changed_ms.max(at_ms);
+            }
             Message::Activity(activity) => self.on_activity(activity)?,
             Message::Ended(id, at_ms) => {
                 self.activities.retain(|activity| activity.id != id);
                 self.last_end = at_ms.map(|at_ms| (id, at_ms)).or(self.last_end.take());
             }
-            Message::Report {
-                nodes,
-                settings,
-                durability,
-            } => {
-                self.reports.extend(
-                    nodes
-                        .into_iter()
-                        .map(|id| (id, (settings.clone(), durability))),
-                );
+            Message::Report { nodes, settings } => {
+                self.reports
+                    .extend(nodes.into_iter().map(|id| (id, settings.clone())));
                 while self.reports.len() > REPORTS_MAX {
                     self.reports.pop_first();
                 }
@@ -395,20 +407,22 @@ impl Layers {
         self.defaults.changed(&changes.all())?;
         let before = self.own();
         self.changes.merge(changes);
-        // What an address gives all tabs must not stay behind the cluster, or a reload would bring it back.
-        let shared = self.address(is_for_all_tabs);
-        let outdated = self.defaults.less(&self.changes.all());
-        let is_outdated = shared
-            .names()
-            .any(|name| chosen.has(name) || outdated.has(name));
-        let gone = shared.only(|_| is_outdated).then(chosen.clone());
-        self.parameters
-            .retain(|parameter| !gone.names().any(|name| implies(parameter, name)));
+        self.url = self.url.only(|name| !chosen.has(name));
         if let Some(running) = self.exclusive()
             && running.kind.is_measurement()
             && !before.less(chosen).is_empty()
         {
             self.interrupted = Some(running.id.clone());
+        }
+        Ok(())
+    }
+
+    fn on_url_opened(&mut self, url: SharedUrl) -> Result<(), String> {
+        self.defaults.changed(&url.settings)?;
+        if !self.has_shared_url(&url.opened) {
+            self.newest_ms = self.newest_ms.max(url.opened.0);
+            self.urls_changed_ms = self.urls_changed_ms.max(url.opened.0);
+            self.shared_urls.push(url);
         }
         Ok(())
     }

@@ -10,6 +10,7 @@ pub mod merged;
 mod rules;
 pub mod spelling;
 mod table;
+mod target;
 #[cfg(test)]
 mod tests;
 pub mod uncopied;
@@ -187,6 +188,8 @@ pub struct Settings {
     /// Files on the page's own server, with the run that the page shows first.
     pub open: Vec<String>,
     pub view: View,
+    /// Why the URL doesn't say which data the tab should open. Then the tab joins no cluster.
+    pub unclear_target: Option<String>,
 }
 
 impl Default for Settings {
@@ -216,6 +219,7 @@ impl Default for Settings {
             measure: None,
             open: Vec::new(),
             view: View::All,
+            unclear_target: None,
         }
     }
 }
@@ -240,7 +244,7 @@ pub type Bounds = RangeInclusive<u64>;
 
 impl Settings {
     /// Reads settings from URL parameters. An invalid parameter gets its default value, and a
-    /// sentence that names it. Parameters that other sites add are ignored.
+    /// sentence that names it, unless it [chooses the data](Self::unclear_target). Parameters that other sites add are ignored.
     pub fn from_parameters(
         parameters: impl IntoIterator<Item = (String, String)>,
     ) -> (Self, Vec<String>) {
@@ -273,10 +277,15 @@ impl Settings {
             settings.succession = false;
             settings.salvage = false;
         }
+        let for_simulation = target::for_simulation(&parameters);
         for (name, value) in parameters {
             let Err(why) = settings.set(&name, &value) else {
                 continue;
             };
+            if let Some(sentence) = target::unclear(&name, &value, &why) {
+                settings.unclear_target.get_or_insert(sentence);
+                continue;
+            }
             has_invalid |= is_ours(&name);
             if is_ours(&name) || !unknown::is_added(&name, &value) {
                 notices.push(bad_parameter(&name, &value, &why));
@@ -293,6 +302,10 @@ impl Settings {
         }
         if settings.simulation.puzzle.is_some() {
             (settings.engine, settings.is_paper) = (Engine::Simulated, true);
+        }
+        if let Some(name) = for_simulation.filter(|_| settings.engine != Engine::Simulated) {
+            let sentence = format!("The URL has the parameter “{name}”, which needs engine=sim.");
+            settings.unclear_target.get_or_insert(sentence);
         }
         // A story brings its own clusters, so no other parameter counts.
         if let Some(story) = settings.simulation.story.take() {
@@ -489,7 +502,7 @@ const OF_THE_TAB: [&str; 31] = [
 ];
 
 /// The names of all parameters.
-fn names() -> impl Iterator<Item = &'static str> {
+pub fn parameter_names() -> impl Iterator<Item = &'static str> {
     let settings = ALL.iter().map(|setting| setting.name);
     OF_THE_TAB.into_iter().chain(settings)
 }

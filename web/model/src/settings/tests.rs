@@ -71,6 +71,7 @@ fn good_parameters_are_taken() {
         experiment: Some("leader-crash".into()),
         open: vec!["runs/a.txt".into(), "b.txt".into()],
         view: View::None,
+        unclear_target: None,
     };
     assert_eq!(settings, wanted);
 }
@@ -78,7 +79,6 @@ fn good_parameters_are_taken() {
 #[test]
 fn each_bad_parameter_is_named_and_its_default_used() {
     let bad = [
-        ("cluster", "a/b"),
         ("nodes", "10"),
         ("nodes", "-1"),
         ("host", "2,"),
@@ -94,7 +94,6 @@ fn each_bad_parameter_is_named_and_its_default_used() {
         ("open", "//other.example/run.txt"),
         ("open", "http://other.example/run.txt"),
         ("colour", "blue"),
-        ("engine", "zookeeper"),
         ("endpoints", ""),
         ("endpoints", "127.0.0.1:2379"),
         ("endpoints", "http://"),
@@ -106,6 +105,39 @@ fn each_bad_parameter_is_named_and_its_default_used() {
         assert_eq!(settings, Settings::default(), "{name}={value}");
         assert_eq!(notices.len(), 1, "{name}={value}");
         assert!(notices[0].contains(name), "{}", notices[0]);
+    }
+}
+
+#[test]
+fn a_url_that_does_not_say_which_data_to_open_has_no_default() {
+    for (query, named) in [
+        ("cluster=a b/c", "cluster=a b/c"),
+        ("cluster=", "cluster="),
+        ("cluster=demo测试", "cluster=demo测试"),
+        ("cluster=a b&cluster=c", "cluster=a b"),
+        ("begin&cluster=a b&end", "cluster=a b"),
+        ("clustre=test", "“clustre”"),
+        ("Cluster=test", "“Cluster”"),
+        ("engine=zookeeper", "engine=zookeeper"),
+        ("engin=sim", "“engin”"),
+        ("log=1-1", "“log”"),
+        ("room=", "room="),
+        ("engine=sim&copy=a/b", "copy=a/b"),
+        ("copy=demo", "“copy”"),
+        ("seed=5", "“seed”"),
+    ] {
+        let (settings, _) = Address::read(&format!("?{query}")).settings();
+        let sentence = settings.unclear_target.unwrap_or_default();
+        assert!(sentence.contains(named), "{query}: {sentence}");
+    }
+    for query in [
+        "nodes=x",
+        "engine=sim&seed=x",
+        "logs=1-1&seed=5",
+        "story=raft&cluster=",
+    ] {
+        let (settings, _) = Address::read(&format!("?{query}")).settings();
+        assert_eq!(settings.unclear_target, None, "{query}");
     }
 }
 
@@ -202,7 +234,6 @@ fn slips_in_our_own_names_are_named() {
         ("noeds", "nodes"),
         ("Nodes", "nodes"),
         ("hosts", "host"),
-        ("clustre", "cluster"),
         ("tick-ms", "tick_ms"),
         ("snapshotEntries", "snapshot_entries"),
         ("endpoint", "endpoints"),

@@ -59,7 +59,7 @@ pub fn is_added(name: &str, value: &str) -> bool {
 pub fn meant(name: &str) -> Option<&'static str> {
     let plain = |name: &str| name.to_ascii_lowercase().replace(['_', '-', ' '], "");
     let name = plain(name);
-    let distances = super::names().map(|ours| (edits(&name, &plain(ours)), ours));
+    let distances = super::parameter_names().map(|ours| (edits(&name, &plain(ours)), ours));
     let (distance, ours) = distances.min()?;
     // Allow one typo in a short name and two in a long one.
     (distance <= 1 + usize::from(ours.len() > 5) && name.len() > 2).then_some(ours)

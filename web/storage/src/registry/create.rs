@@ -50,9 +50,10 @@ pub async fn open_or_create(
     cluster: &str,
     nodes: u64,
     archive: bool,
+    durability: Durability,
 ) -> Result<ClusterRecord, RegistryError> {
     let held = lock::acquire(&lock_name(cluster), Mode::Wait).await?;
-    let record = create_under_lock(cluster, nodes, archive).await;
+    let record = create_under_lock(cluster, nodes, archive, durability).await;
     drop(held);
     record
 }
@@ -61,9 +62,10 @@ async fn create_under_lock(
     cluster: &str,
     nodes: u64,
     archive: bool,
+    durability: Durability,
 ) -> Result<ClusterRecord, RegistryError> {
     let registry = Registry::open(cluster).await?;
-    let record = begin(cluster, &registry, nodes, archive).await?;
+    let record = begin(cluster, &registry, nodes, archive, durability).await?;
     if record.complete {
         return Ok(record);
     }
@@ -91,6 +93,7 @@ async fn begin(
     registry: &Registry,
     nodes: u64,
     archive: bool,
+    durability: Durability,
 ) -> Result<ClusterRecord, RegistryError> {
     if let Some(record) = registry.read().await? {
         return Ok(record);
@@ -100,6 +103,7 @@ async fn begin(
         // The first leader fills the archive.
         None => ClusterRecord {
             archive: archive.then(|| ArchiveRecord::new(1)),
+            durability,
             ..ClusterRecord::new(random()?, nodes, false)
         },
     };

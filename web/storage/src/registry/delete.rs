@@ -37,6 +37,7 @@ pub async fn start_over(
         disk::wipe(cluster, node).await?;
     }
     let mut new = ClusterRecord::new(random()?, nodes, false);
+    new.durability = old.as_ref().map(|old| old.durability).unwrap_or_default();
     if old.is_some_and(|old| old.archive.is_some())
         || ArchiveDisk::existing(cluster).await?.is_some()
     {

@@ -60,6 +60,9 @@ struct Stored {
     complete: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     archive: Option<ArchiveRecord>,
+    /// A build that ignores this field flushes every write, so the field needs no new version.
+    #[serde(default)]
+    durability: Durability,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     successors: Vec<(NodeId, NodeId)>,
 }
@@ -92,6 +95,7 @@ impl From<&ClusterRecord> for Stored {
             restoring: record.restoring,
             complete: record.complete,
             archive: record.archive,
+            durability: record.durability,
             successors: record.successors.clone(),
         }
     }
@@ -124,6 +128,7 @@ impl Stored {
             restoring: self.restoring,
             complete: self.complete,
             archive: self.archive,
+            durability: self.durability,
             successors: self.successors,
         })
     }

@@ -138,6 +138,7 @@ pub async fn replace_all(
     new.members = (first..first + nodes).collect();
     new.next_id = first + nodes;
     new.complete = true;
+    new.durability = old.durability;
     for id in stored.into_iter().chain(old.members).chain(old.removed) {
         if disk::is_empty(cluster, id).await != Ok(true) {
             ClusterRecord::put_on(&mut new.removed, id);

@@ -92,7 +92,7 @@ async fn a_lost_record_is_made_again_from_the_nodes() {
     let other = other.expect("can't open the disk").disk;
     let batch = bootstrap(IDENTITY, 3, Membership::of_voters([3]));
     other.write(&batch).await.expect("can't write");
-    let error = registry::open_or_create(&cluster, 2, false).await;
+    let error = registry::open_or_create(&cluster, 2, false, Durability::Strict).await;
     assert_eq!(error, Err(RegistryError::Foreign { node: 3 }));
     assert!(!tables(&cluster, 1).await.is_empty());
 }
@@ -105,7 +105,7 @@ async fn a_record_of_a_newer_build_is_left_alone() {
         &half_made().replace("\"version\": 1", "\"version\": 99"),
     )
     .await;
-    let error = registry::open_or_create(&cluster, 3, false).await;
+    let error = registry::open_or_create(&cluster, 3, false, Durability::Strict).await;
     assert!(
         matches!(error, Err(RegistryError::Unreadable(_))),
         "{error:?}"

@@ -18,7 +18,7 @@ pub fn fresh(test: &str) -> String {
 }
 
 pub async fn create(cluster: &str, nodes: u64) -> ClusterRecord {
-    registry::open_or_create(cluster, nodes, false)
+    registry::open_or_create(cluster, nodes, false, Durability::Strict)
         .await
         .expect("no cluster")
 }

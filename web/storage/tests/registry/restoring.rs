@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use model::Code;
-use storage::disk::{self, DiskError};
+use storage::disk::{self, DiskError, Durability};
 use storage::registry::{self, RegistryError, create_restored, discard_restore};
 use tabraft::kv::{Command, Op, Store};
 use tabraft::wal::{Snapshot, found};
@@ -126,7 +126,7 @@ async fn an_interrupted_restore_is_not_opened_as_an_empty_cluster() {
         assert!(before.restoring && !before.complete);
         let incomplete = RegistryError::IncompleteRestore;
         assert_eq!(incomplete.code(), Code::IncompleteRestore);
-        let opened = registry::open_or_create(&cluster, 3, false).await;
+        let opened = registry::open_or_create(&cluster, 3, false, Durability::Strict).await;
         assert_eq!(opened, Err(incomplete.clone()));
         let reserved = registry::reserve(&cluster, None).await;
         assert_eq!(reserved, Err(incomplete));

@@ -20,6 +20,7 @@ use crate::widgets::focus::focus_control;
 use crate::widgets::program::Later;
 use client::page::{address, clusters, stored_settings};
 use model::Change;
+use model::settings::Durability;
 use view_model::navigation::control::Control;
 use view_model::navigation::open::Menu;
 use view_model::navigation::panel::Panel;
@@ -160,7 +161,7 @@ fn ClusterActions(
                     href=format!("?cluster={name}")
                     target="_blank"
                     rel="noopener"
-                    on:click=move |event| follow_link(&event, client, guide, shown)
+                    on:click=move |event| follow_link(&event, guide, shown)
                 >
                     <span translate="no">{label}</span>
                     " "
@@ -300,18 +301,14 @@ fn NewCluster(
             link.unchecked_into::<HtmlAnchorElement>().set_href(&href);
         }
         if shown.capabilities.disks {
-            stored_settings::store(
-                &name,
-                None,
-                &Change::to(&client.cluster().page.layers().own()),
-            );
+            stored_settings::store(&name, None, &client.cluster().page.layers().to_store());
         }
         name
     };
     let follow = move |event: MouseEvent| {
         let name = prepare(&event);
         taken.write_value().push(name);
-        follow_link(&event, client, guide, shown);
+        follow_link(&event, guide, shown);
     };
     let archive = if has_archive(client, nodes) {
         " + archive"
@@ -336,14 +333,16 @@ fn NewCluster(
 
 /// One lost disk is enough to end a pair, so it gets an archive if it can.
 fn has_archive(client: Client, nodes: u64) -> bool {
-    nodes == 2 && client.cluster().page.settings().refuses_archive().is_none()
+    nodes == 2 && client.capabilities().disks
 }
 
-/// A link to a new cluster. Only a simulation gets its live settings in the URL, because it stores nothing.
+/// A link to a new cluster, with the settings of this tab's URL. The visitor's own settings are stored for the new cluster
+/// instead, except for a simulation, which stores nothing.
 fn new_link(client: Client, name: &str, nodes: u64) -> Option<String> {
     let mut settings = client.cluster().page.layers().own();
     name.clone_into(&mut settings.cluster);
     settings.nodes = nodes;
+    settings.durability = Durability::Strict;
     settings.archive = has_archive(client, nodes);
     let mut parameters = settings.unusual();
     if client.capabilities().time {
@@ -351,6 +350,8 @@ fn new_link(client: Client, name: &str, nodes: u64) -> Option<String> {
     } else {
         let live = Change::to(&settings);
         parameters.retain(|(name, _)| !live.has(name));
+        let url = client.cluster().page.layers().to_write_in_url();
+        parameters.extend(url.values().map(|(name, value)| (name, value.to_owned())));
     }
     address::with(&parameters).ok()
 }

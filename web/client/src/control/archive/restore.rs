@@ -9,6 +9,7 @@ use model::protocol::messages::TabMessage;
 use model::protocol::names;
 use model::recording::event::Occurrence;
 use model::recording::point::Ending;
+use model::settings::Durability;
 use model::{ApiError, Code, NodeStatus, Update};
 use storage::{quota, registry};
 use wasm_bindgen_futures::spawn_local;
@@ -59,7 +60,8 @@ impl Control {
         self.archive.record().await?;
         if registry::find(&page.name).await?.is_none() {
             self.archive.check_complete().await?;
-            registry::open_or_create(&page.name, page.settings().nodes, true).await?;
+            registry::open_or_create(&page.name, page.settings().nodes, true, Durability::Strict)
+                .await?;
             self.peers.record_changed().await;
         }
         Ok(())

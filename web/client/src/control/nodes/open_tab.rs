@@ -1,7 +1,6 @@
 //! Moves a node to a new tab.
 
 use super::Nodes;
-use crate::control::settings::LiveSettings;
 use crate::page::{address, window};
 use model::protocol::names::TabId;
 use model::{ApiError, Code};
@@ -42,7 +41,6 @@ impl Nodes {
         peers.connected().await?;
         peers.state().check_listed(id)?;
         self.check_joined(id)?;
-        LiveSettings { peers, nodes: self }.adopt_address();
         // Whatever made it fail here may not affect the new tab.
         peers.state.borrow_mut().forget_failure(id);
         Ok(peers.state().tab_of(id).cloned())

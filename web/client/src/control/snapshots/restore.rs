@@ -12,7 +12,7 @@ use crate::page::saved_file::{self, bad_file};
 use crate::page::{address, clusters, lesson_cluster, lost_cluster, stored_settings};
 use model::api::status::NODES_MAX;
 use model::settings::cluster_name;
-use model::{ApiError, Change, Restored};
+use model::{ApiError, Restored};
 use storage::registry::{self, RegistryError};
 
 /// How many bytes at the beginning of a backup are enough for its list of members.
@@ -82,11 +82,7 @@ impl Control {
             record
         };
         lost_cluster::remember(&cluster, record.identity);
-        stored_settings::store(
-            &cluster,
-            Some(record.identity),
-            &Change::to(&page.layers().own()),
-        );
+        stored_settings::store(&cluster, Some(record.identity), &page.layers().to_store());
         Ok(Restored {
             url: address::for_cluster(&cluster)?,
             cluster,

@@ -30,7 +30,7 @@ use crate::state::capabilities::{Capabilities, Words};
 use crate::time::Time;
 use crate::workers::WorkerEvent;
 use model::api::notice::Cause;
-use model::settings::Settings;
+use model::settings::{Durability, Settings};
 use model::{ApiError, Code, State, Status};
 use storage::registry::{self, ClusterRecord};
 
@@ -64,6 +64,7 @@ pub(super) fn prepare(settings: &mut Settings) -> Capabilities {
     settings.cluster.clone_from(&room.cluster);
     settings.tick_ms = room.tick_ms;
     settings.salvage = false;
+    settings.durability = Durability::Strict;
     registry::remote::keep_at(Rc::new(Server));
     CAPABILITIES
 }
@@ -184,7 +185,13 @@ impl Backend for Keeper {
 async fn record(page: &PageState) -> Result<ClusterRecord, ApiError> {
     let damaged = || ApiError::bad_argument("The room's address is damaged. Scan the QR code.");
     if server::room().ok_or_else(damaged)?.is_teacher {
-        return Ok(registry::open_or_create(&page.name, page.settings().nodes, false).await?);
+        return Ok(registry::open_or_create(
+            &page.name,
+            page.settings().nodes,
+            false,
+            Durability::Strict,
+        )
+        .await?);
     }
     loop {
         if let Some(record) = registry::find(&page.name)

@@ -26,7 +26,8 @@ use model::recording::event::Occurrence;
 use model::settings::Durability;
 use model::settings::{Hosting, Settings};
 use model::{ApiError, Change, Code};
-use storage::{registry, rotation};
+use storage::registry::{self, ClusterRecord};
+use storage::rotation;
 
 /// How long after opening the page is counted for the rotation of the browser's log.
 const ROTATION_AFTER_MS: u32 = 300;
@@ -105,8 +106,8 @@ impl TabCluster {
         let (control, peers, page) = (self.control, self.control.peers, self.control.peers.page);
         let former = reload::hosted_before(&page.name);
         lesson_cluster::note_if_new(page).await;
-        let record =
-            registry::open_or_create(&page.name, page.settings().nodes, page.settings().archive);
+        let url = page.settings();
+        let record = registry::open_or_create(&page.name, url.nodes, url.archive, url.durability);
         let (record, tab_name) = join(record, tab_name::claim(&page.name, &former.tab)).await;
         let record = record?;
         if lost_cluster::remember(&page.name, record.identity) {
@@ -123,7 +124,7 @@ impl TabCluster {
         if let Some(error) = reload::take_error(&page.name) {
             page.notices.add_error(&error);
         }
-        follow_archive(page, record.archive.is_some());
+        follow_record(page, &record);
         if record.is_replaced(1) {
             control.delete_replaced();
         }
@@ -173,29 +174,29 @@ impl TabCluster {
     }
 }
 
-/// Whether a cluster has an archive is decided when it is made.
-fn follow_archive(page: &PageState, has_archive: bool) {
-    let Settings {
-        archive,
-        durability,
-        ..
-    } = page.settings();
-    if archive && !has_archive {
+/// A cluster gets its archive and its durability when it is created. A URL can't change them later.
+fn follow_record(page: &PageState, record: &ClusterRecord) {
+    let url = page.settings();
+    if url.archive && record.archive.is_none() {
         page.notices.add(
             Cause::BadParameter,
             "This cluster was made without an archive. To get one, save a backup from the cluster's menu, and restore that file with an archive.",
         );
-    } else if has_archive && durability == Durability::Relaxed {
+    }
+    if record.durability == Durability::Relaxed {
+        page.notices.add(
+            Cause::Relaxed,
+            "This cluster was created with relaxed durability, so a power cut can undo acknowledged writes.",
+        );
+    } else if url.durability == Durability::Relaxed {
         page.notices.add(
             Cause::BadParameter,
-            "This cluster has an archive, so its durability stays strict.",
+            "The URL says durability=relaxed, but only a new cluster can be relaxed. This cluster keeps flushing every write to disk.",
         );
     }
     page.settings.borrow_mut().overrule(|settings| {
-        settings.archive = has_archive;
-        if has_archive {
-            settings.durability = Durability::Strict;
-        }
+        settings.archive = record.archive.is_some();
+        settings.durability = record.durability;
     });
 }
 

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use tabraft::wire::{ClusterId, NodeId};
 
+use crate::settings::Durability;
+
 /// What an origin knows about a cluster's ids and databases. Raft's membership is stored in the
 /// nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,6 +31,8 @@ pub struct ClusterRecord {
     /// Whether every founder has its first batch.
     pub complete: bool,
     pub archive: Option<ArchiveRecord>,
+    /// It is chosen when the cluster is created, and applies to all of its nodes.
+    pub durability: Durability,
     /// The ids that restores have replaced, oldest first, each with the newest id in its place. So a
     /// tab whose `host` parameter names an old node can run the new one. If the old id is no longer
     /// listed, that tab runs the nodes that no other tab runs.

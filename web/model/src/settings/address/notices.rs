@@ -1,7 +1,7 @@
 //! Turns an address into settings, and says what is wrong with it.
 
 use super::{Address, BEGIN, END, RUN, TEXTS};
-use crate::settings::{Engine, QUESTION_MAX, Settings, names};
+use crate::settings::{Engine, QUESTION_MAX, Settings, parameter_names};
 
 impl Address {
     /// Whether the link has lost its end.
@@ -16,7 +16,7 @@ impl Address {
     fn lacks_its_run(&self) -> bool {
         let ours = self
             .names()
-            .filter(|name| *name != "speed" && names().any(|ours| ours == *name));
+            .filter(|name| *name != "speed" && parameter_names().any(|ours| ours == *name));
         ours.eq(["question", "answer", "engine"])
             && self.get("engine") == Some("sim")
             && self.get(RUN).is_none()
@@ -29,6 +29,9 @@ impl Address {
         let (settings, mut notices, has_invalid) = Settings::read(plain.parameters);
         if self.is_cut() {
             return damaged(settings, "its end is missing. Ask for the whole link");
+        }
+        if settings.unclear_target.is_some() {
+            return (settings, notices);
         }
         if has_invalid && (self.get(BEGIN).is_some() || !settings.question.is_empty()) {
             let (settings, mut all) = damaged(settings, "a part of it can't be read");

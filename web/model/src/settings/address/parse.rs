@@ -8,7 +8,7 @@ use super::repair::{
     without_punctuation,
 };
 use super::{Address, BASE64, BEGIN, END, PACKED, RUN, TEXTS, split};
-use crate::settings::names;
+use crate::settings::parameter_names;
 
 impl Address {
     /// Reads a URL, and undoes what other programs have done to it.
@@ -48,7 +48,7 @@ impl Address {
             return self.add(&decoded(pair), depth + 1);
         }
         let (mut name, mut value) = (decoded(name), decoded(value));
-        let is_ours = names().any(|ours| ours == name);
+        let is_ours = parameter_names().any(|ours| ours == name);
         // Texts and the names of files may contain any character.
         let is_plain = is_ours && !TEXTS.contains(&&*name) && name != "open";
         let is_encoded = name.contains(['=', '%']) || is_plain && value.contains(['=', '%']);

@@ -44,7 +44,7 @@ pub fn without_punctuation<'a>(name: &str, value: &'a str) -> Option<&'a str> {
         if name == "host" && value.ends_with(',') || name == "logs" && value.ends_with('-') {
             return None;
         }
-        value = value.strip_suffix(is_punctuation)?;
+        value = value.strip_suffix(|sign: char| !sign.is_alphanumeric())?;
     }
     None
 }

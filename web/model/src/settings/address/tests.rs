@@ -144,7 +144,6 @@ fn no_question_is_asked_about_another_cluster() {
         "?question=Who%3F&logs=132",
         "?question=Who%3F&logs=",
         "?question=Who%3F&logs=112-11-",
-        "?question=Who%3F&log",
         "?question=Who%3F&nodes=50",
         "?question=Who%3F&answer=&engine=sim&speed=0.1",
         "?begin&cluster=a&nodes=x&end",

@@ -25,8 +25,11 @@ struct Tab {
     inbox: Vec<(TabId, Message)>,
     /// The activities for whose locks it waits, to learn of their end.
     watched: Vec<ActivityId>,
-    /// What the visitor has typed into its address, and not changed since.
+    /// The URLs of other tabs for whose locks it waits.
+    watched_urls: Vec<Stamp>,
+    /// What its URL sets for its own nodes and for all tabs, and the visitor hasn't changed since.
     typed: Change,
+    typed_for_all: Change,
 }
 
 #[derive(Default)]
@@ -59,20 +62,17 @@ impl World {
         let Tab {
             layers, address, ..
         } = &mut self.tabs[at];
-        let (before, stored, parameters) = (
+        let (before, stored, url) = (
             layers.get().clone(),
             layers.to_store(),
-            layers.parameters().to_vec(),
+            layers.to_write_in_url(),
         );
         layers.handle(message).unwrap();
         if stored != layers.to_store() {
             self.storage = layers.to_store();
         }
-        for gone in parameters
-            .iter()
-            .filter(|name| !layers.parameters().contains(name))
-        {
-            address.remove(&[gone]);
+        if url != layers.to_write_in_url() {
+            *address = address.clone().with_settings(&layers.to_write_in_url());
         }
         if before != *layers.get() {
             self.report(at);
@@ -104,6 +104,7 @@ impl World {
         enum Due {
             Message(usize),
             FreeLock(usize),
+            ClosedUrl(usize),
         }
         let held = self.running.as_ref().map(|activity| &activity.id);
         let mut due = Vec::new();
@@ -118,6 +119,11 @@ impl World {
                     due.push((at, Due::FreeLock(place)));
                 }
             }
+            for (place, (_, owner)) in tab.watched_urls.iter().enumerate() {
+                if self.tabs.iter().all(|tab| tab.id != *owner) {
+                    due.push((at, Due::ClosedUrl(place)));
+                }
+            }
         }
         let Some((at, next)) = self.rng.choice(due) else {
             return false;
@@ -126,7 +132,16 @@ impl World {
         let message = match next {
             Due::Message(place) => tab.inbox.remove(place).1,
             Due::FreeLock(place) => Message::Ended(tab.watched.remove(place), None),
+            Due::ClosedUrl(place) => Message::UrlClosed {
+                opened: tab.watched_urls.remove(place),
+                at_ms: self.now_ms as u64,
+            },
         };
+        if let Message::UrlOpened(url) = &message
+            && !tab.layers.has_shared_url(&url.opened)
+        {
+            tab.watched_urls.push(url.opened.clone());
+        }
         if let Message::Activity(activity) = &message
             && tab.layers.activity(&activity.id).is_none()
         {
@@ -144,21 +159,32 @@ impl World {
         while self.deliver_one() {}
     }
 
-    fn open(&mut self, address: Address, typed: Change, is_reload: bool) {
+    fn open(&mut self, address: Address) {
         self.deliver();
         self.now_ms += 10.0;
         let (id, at) = (self.now_ms.to_string(), self.tabs.len());
         let mut layers = Layers::new(address.settings().0, address.names());
         layers.restore(self.storage.clone()).unwrap();
-        let shared = layers.open(self.now_ms, &id, is_reload);
-        self.storage = layers.to_store();
+        let shared = layers.share_url(self.now_ms, &id);
+        // As documented: rules bring their tick, and they and the links apply to all tabs.
+        let (values, has) = (Change::to(&address.settings().0), |name: &str| {
+            address.get(name).is_some()
+        });
+        let typed_for_all = values.only(|name| match name {
+            "tick_ms" => has("rules"),
+            "rules" | "pre_vote" | "check_quorum" => has("rules") || has(name),
+            "link_delay_ms" => has(name),
+            _ => false,
+        });
         self.tabs.push(Tab {
             id,
-            address,
             layers,
             inbox: Vec::new(),
             watched: Vec::new(),
-            typed,
+            watched_urls: Vec::new(),
+            typed: values.only(|name| has(name) && !typed_for_all.has(name)),
+            typed_for_all,
+            address,
         });
         for other in 0..at {
             for message in self.tabs[other].layers.greeting() {
@@ -166,31 +192,24 @@ impl World {
             }
             self.report(other);
         }
-        shared.inspect(|message| self.send(at, message));
+        if let Some(url) = shared {
+            self.publish(at, Message::UrlOpened(url));
+        }
     }
 
     fn open_typed(&mut self) {
         let mut address = Address::default();
-        let pairs = self.random_pairs();
-        pairs
-            .iter()
-            .for_each(|(name, value)| address.set(name, value));
-        // As documented: rules bring their tick, and they and the links apply to all tabs.
-        let typed = Change::of(&pairs);
-        let for_all = Change::to(&address.settings().0).only(|name| match name {
-            "tick_ms" | "rules" | "check_quorum" => typed.has("rules"),
-            "pre_vote" => typed.has("rules") || typed.has(name),
-            "link_delay_ms" => typed.has(name),
-            _ => false,
-        });
-        self.expect(&for_all);
-        self.open(address, typed.only(|name| !for_all.has(name)), false);
+        for (name, value) in self.random_pairs() {
+            address.set(name, value);
+        }
+        self.open(address);
     }
 
     fn expect(&mut self, choice: &Change) {
         self.chosen = self.chosen.clone().then(choice.clone());
         for tab in &mut self.tabs {
             tab.typed = tab.typed.only(|name| !choice.has(name));
+            tab.typed_for_all = tab.typed_for_all.only(|name| !choice.has(name));
         }
     }
 
@@ -314,22 +333,22 @@ impl World {
         match action {
             0 => self.open_typed(),
             // Open tab
-            1 => {
-                let tab = &self.tabs[at];
-                let address = tab.address.clone().without_live_settings();
-                self.chosen = self.chosen.clone().then(tab.typed.clone());
-                self.publish(at, tab.layers.adopt_address(self.now_ms, &tab.id));
-                self.open(address, Change::default(), false);
-            }
+            1 => self.open(self.tabs[at].address.clone()),
             2 => {
                 let tab = self.close(at);
-                self.open(tab.address, tab.typed, true);
+                self.open(tab.address);
+                if let [reloaded] = &self.tabs[..] {
+                    assert_eq!(
+                        Change::to(&reloaded.layers.own()),
+                        Change::to(&tab.layers.own())
+                    );
+                }
             }
             // Start over
             3 => {
                 self.storage = self.tabs[at].layers.to_store();
                 for tab in Vec::from_iter((0..self.tabs.len()).map(|_| self.close(0))) {
-                    self.open(tab.address, tab.typed, true);
+                    self.open(tab.address);
                 }
             }
             4 | 5 => _ = self.close(at),
@@ -397,8 +416,10 @@ impl World {
         assert_eq!(self.storage, Settings::default().less(&self.chosen));
         for at in 0..self.tabs.len() {
             let Tab { layers, typed, .. } = &self.tabs[at];
+            // The tabs are in the order in which they were opened.
+            let for_all = self.tabs.iter().map(|tab| tab.typed_for_all.clone());
             let expected = Change::to(&Settings::default())
-                .then(self.chosen.clone())
+                .then(for_all.fold(self.chosen.clone(), Change::then))
                 .then(typed.clone());
             assert_eq!(Change::to(&layers.own()), expected);
             assert_eq!(layers.activities(), running.as_slice());

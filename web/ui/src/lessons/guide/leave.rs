@@ -23,8 +23,8 @@ thread_local! {
 }
 
 /// Handles a click on a link with `target="_blank"`, and opens it in this tab if no other has the cluster open.
-pub fn follow_link(event: &MouseEvent, client: Client, guide: GuideState, shown: Shown) {
-    remember_home(client, shown);
+pub fn follow_link(event: &MouseEvent, guide: GuideState, shown: Shown) {
+    remember_home(shown);
     // A simulation has no disks, and other devices depend on the nodes of a room.
     let loses_work =
         !shown.capabilities.disks || guide.runs.get_untracked() || shown.viewing.get_untracked();
@@ -36,7 +36,7 @@ pub fn follow_link(event: &MouseEvent, client: Client, guide: GuideState, shown:
 }
 
 pub fn follow_lesson(event: &MouseEvent, client: Client, shown: Shown) {
-    remember_home(client, shown);
+    remember_home(shown);
     if let Some(address) = take_link(event) {
         open_lesson(address, client, shown);
     }
@@ -67,7 +67,7 @@ pub fn open_lesson(address: String, client: Client, shown: Shown) {
         open(&address, is_here);
         Timeout::new(DOUBLE_CLICK_MS, || IS_OPENING.set(false)).forget();
     };
-    remember_home(client, shown);
+    remember_home(shown);
     let cluster = client.cluster();
     if !shown.capabilities.disks || shown.viewing.get_untracked() {
         return finish(is_lesson_simulation(client, shown));
@@ -78,13 +78,10 @@ pub fn open_lesson(address: String, client: Client, shown: Shown) {
     });
 }
 
-fn remember_home(client: Client, shown: Shown) {
+fn remember_home(shown: Shown) {
     if shown.capabilities.disks
         && !untrack(|| shown.status(|status| is_for_lessons(&status.cluster)))
     {
-        if let Ok(control) = client.cluster().control() {
-            control.settings.adopt_address();
-        }
         home::remember();
     }
 }

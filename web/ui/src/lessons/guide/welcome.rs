@@ -143,7 +143,7 @@ pub fn Welcome(
                         href="?story=raft"
                         target="_blank"
                         rel="noopener"
-                        on:click=move |event| follow_link(&event, client, guide, shown)
+                        on:click=move |event| follow_link(&event, guide, shown)
                     >
                         "Raft course"
                     </a>
