@@ -202,9 +202,7 @@ pub async fn causes(case: &Case) -> Result<()> {
     Ok(())
 }
 
-/// If a call gets an option that it doesn't have, it fails if ignoring the option would change the effect.
-/// Otherwise it prints a warning that names the option. Calls that request bytes get keys and values as
-/// bytes.
+/// A call refuses an option that it doesn't have. Calls that request bytes get keys and values as bytes.
 pub async fn options(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     tab.call("link", json!([1, 2, { "lossPct": 100 }])).await?;
@@ -226,6 +224,10 @@ pub async fn options(case: &Case) -> Result<()> {
         ("tabraft.exportSnapshot({ nod: 2 })", "node"),
         ("tabraft.get('k', { consistancy: 'stale' })", "consistency"),
         ("tabraft.scan('', { limt: 1 })", "limit"),
+        ("tabraft.scan('', { limit: 1, reverse: true })", "reverse"),
+        ("tabraft.put('k', 'v', { ifAbsent: true })", "ifAbsent"),
+        ("tabraft.put('k', 'v', { timeout: 9000 })", "timeoutMs"),
+        ("tabraft.delete('k', { expected: 'v' })", "expected"),
         ("tabraft.load({ rates: 5 })", "rate"),
         ("tabraft.reset({ confrm: true })", "confirm"),
     ] {
@@ -241,19 +243,12 @@ pub async fn options(case: &Case) -> Result<()> {
     let heard = "const heard = [], warn = console.warn;
         console.warn = (...words) => heard.push(words.join(' '));
         try {
-            for (let n = 0; n < 2; n++) {
-                await tabraft.put('k', 'v', { timeout: 9000 });
-                await tabraft.get('k', { ttl: 5 });
-                await tabraft.transferLeader(1, { timeout: 9000 });
-            }
             tabraftExperiments.add({ id: 'mine', title: 'Mine', about: '', nodes: 3, author: 'me', steps: [],
                 outcome: () => [] });
         } finally { console.warn = warn; }
         return heard";
     let heard: Vec<String> = tab.query(heard).await?;
-    let wanted = ["timeoutMs", "ttl", "timeoutMs", "author"];
-    let is_right =
-        heard.len() == wanted.len() && heard.iter().zip(wanted).all(|(it, name)| it.contains(name));
+    let is_right = heard.len() == 1 && heard[0].contains("author");
     ensure!(is_right, "{heard:#?}");
     let wrong =
         "tabraftExperiments.add({ id: 'mine', title: 'Mine', about: '', nodes: 3, steps: [],

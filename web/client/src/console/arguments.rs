@@ -12,7 +12,7 @@ use bytes::Bytes;
 use js_sys::{Array, ArrayBuffer, Function, JsString, Reflect, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
 
-pub use self::options::{Options, READ, SCAN, TIMED, WRITE};
+pub use self::options::{READ, SCAN, TIMED, WRITE};
 use browser::ascii;
 use model::ApiError;
 
@@ -21,8 +21,8 @@ const TIMEOUT_MS_MAX: f64 = 600_000.0;
 /// JavaScript's numbers are exact up to here.
 pub const WHOLE_MAX: f64 = 9e15;
 
-/// The arguments of a call, and its name.
-pub struct Arguments(pub Array, pub &'static str);
+/// The arguments of a call.
+pub struct Arguments(pub Array);
 
 impl Arguments {
     pub fn text(&self, at: u32, name: &str) -> Result<String, ApiError> {

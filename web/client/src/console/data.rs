@@ -10,17 +10,13 @@ use tabraft::wire::SCAN_MAX;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
 
-use super::arguments::{Arguments, Options, READ, SCAN, WRITE};
+use super::arguments::{Arguments, READ, SCAN, WRITE};
 use super::results::{done, effect, number, placed, plain, raw, settings, shown, unmade};
 use super::{Api, Outcome};
 use crate::kinds::facts::{NodeFacts, Value};
 use model::{ApiError, Event, Recovery};
 
-const EVENTS: Options = Options {
-    decisive: &["index", "since"],
-    other: &[],
-    optional: true,
-};
+const EVENTS: &[&str] = &["index", "since"];
 
 /// The conversion of a read's keys and values: to strings where possible, or always to bytes.
 fn shape(args: &Arguments, at: u32) -> Result<fn(&[u8]) -> JsValue, ApiError> {
@@ -45,18 +41,18 @@ pub fn install(api: &Api) {
     api.add("put", |me, args| async move {
         let (key, value) = (args.text(0, "key")?, args.bytes(1, "value")?);
         Ok(placed(
-            me.data.put(&key, value, args.call(2, &WRITE)?).await?,
+            me.data.put(&key, value, args.call(2, WRITE)?).await?,
         ))
     });
     api.add("get", |me, args| async move {
-        let (call, shown) = (args.call(1, &READ)?, shape(&args, 1)?);
+        let (call, shown) = (args.call(1, READ)?, shape(&args, 1)?);
         let value = me.data.get(&args.text(0, "key")?, call).await?;
         Ok(value.map_or(JsValue::NULL, |value| shown(&value)))
     });
     api.add("delete", |me, args| async move {
         let written = me
             .data
-            .delete(&args.text(0, "key")?, args.call(1, &WRITE)?)
+            .delete(&args.text(0, "key")?, args.call(1, WRITE)?)
             .await?;
         effect(written, "existed")
     });
@@ -66,7 +62,7 @@ pub fn install(api: &Api) {
             none if none.is_null() || none.is_undefined() => None,
             _ => Some(args.bytes(1, "expected")?),
         };
-        let call = args.call(3, &WRITE)?;
+        let call = args.call(3, WRITE)?;
         let written = me.data.cas(&key, expected, value, call).await?;
         effect(written, "swapped")
     });
@@ -79,9 +75,9 @@ pub fn install(api: &Api) {
         let limit = limit.map(|limit| limit as u32);
         let after = match args.option(1, "after")? {
             none if none.is_undefined() => Bytes::new(),
-            key => Arguments(Array::of1(&key), args.1).bytes(0, "after")?,
+            key => Arguments(Array::of1(&key)).bytes(0, "after")?,
         };
-        let (call, shown) = (args.call(1, &SCAN)?, shape(&args, 1)?);
+        let (call, shown) = (args.call(1, SCAN)?, shape(&args, 1)?);
         let pairs = me.data.scan_after(&prefix, after, limit, call).await?;
         let rows = pairs.iter().map(|(key, value)| {
             let row = Array::of2(&shown(key), &shown(value));
@@ -113,7 +109,7 @@ pub fn install(api: &Api) {
         done(me.kind.sign_in(&name, &password).await)
     });
     api.add("events", |me, args| async move {
-        args.check_options(0, &EVENTS)?;
+        args.check_names(0, EVENTS)?;
         if let Some(index) = args.whole(0, "index", 1.0, 9e15)? {
             return plain(&me.control()?.nodes.steps(index as u64).await?);
         }

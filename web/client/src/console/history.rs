@@ -15,7 +15,7 @@ const TIMEOUT_MS: f64 = 5_000.0;
 
 pub fn install(api: &Api) {
     api.add("check", |me, args| async move {
-        args.check_options(0, &TIMED)?;
+        args.check_names(0, TIMED)?;
         let deadline = Deadline::after(args.timeout_ms(0, TIMEOUT_MS)?);
         let standing = me.data.check_all(deadline).await?;
         let mut fields = vec![

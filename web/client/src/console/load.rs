@@ -75,7 +75,7 @@ fn mix(args: &Arguments) -> Result<Mix, ApiError> {
     if given.is_undefined() {
         return Ok(Mix::PUTS);
     }
-    let given = Arguments(js_sys::Array::of1(&given), args.1);
+    let given = Arguments(js_sys::Array::of1(&given));
     given.check_names(0, &OperationKind::ALL.map(OperationKind::name))?;
     let mut percent = [0; OperationKind::ALL.len()];
     for (kind, percent) in OperationKind::ALL.iter().zip(&mut percent) {

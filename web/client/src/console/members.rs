@@ -4,28 +4,16 @@ use js_sys::Array;
 use wasm_bindgen::JsValue;
 
 use super::Api;
-use super::arguments::{Arguments, Options, TIMED};
+use super::arguments::{Arguments, TIMED};
 use super::results::{file, number, object};
 use crate::control::{Control, snapshots};
 use model::ApiError;
 use model::api::status::NODES_MAX;
 use model::cluster::membership::Goal;
 
-const ADD: Options = Options {
-    decisive: &["learner"],
-    other: &["timeoutMs"],
-    optional: false,
-};
-const EXPORT: Options = Options {
-    decisive: &["node"],
-    other: &["timeoutMs"],
-    optional: false,
-};
-const RESTORE: Options = Options {
-    decisive: &["cluster", "nodes", "archive"],
-    other: &[],
-    optional: false,
-};
+const ADD: &[&str] = &["learner", "timeoutMs"];
+const EXPORT: &[&str] = &["node", "timeoutMs"];
+const RESTORE: &[&str] = &["cluster", "nodes", "archive"];
 
 pub fn install(api: &Api) {
     api.add_for_nodes("addNode", |me, args| async move {
@@ -35,7 +23,7 @@ pub fn install(api: &Api) {
             first if first.is_undefined() || first.is_null() => (None, 1),
             _ => (Some(args.node(0, "id")?), 1),
         };
-        args.check_options(options, &ADD)?;
+        args.check_names(options, ADD)?;
         let learner = args.flag(options, "learner")?.unwrap_or(false);
         let timeout_ms = args.timeout_ms(options, me.members.default_timeout_ms())?;
         Ok(number(
@@ -51,14 +39,14 @@ pub fn install(api: &Api) {
         change(me, args, Goal::TransferLeader)
     });
     api.add_for_nodes("snapshot", |me, args| async move {
-        args.check_options(1, &TIMED)?;
+        args.check_names(1, TIMED)?;
         let id = args.node(0, "id")?;
         let timeout_ms = args.timeout_ms(1, snapshots::TIMEOUT_MS)?;
         let index = me.snapshots.take(id, timeout_ms).await?;
         object(&[("index", number(index))])
     });
     api.add_for_nodes("exportSnapshot", |me, args| async move {
-        args.check_options(0, &EXPORT)?;
+        args.check_names(0, EXPORT)?;
         let node = args.whole(0, "node", 1.0, 9e15)?.map(|id| id as u64);
         let timeout_ms = args.timeout_ms(0, snapshots::TIMEOUT_MS)?;
         file(me.snapshots.export(node, timeout_ms).await?.file)
@@ -74,7 +62,7 @@ pub fn install(api: &Api) {
     });
     api.add_for_nodes("restore", |me, args| async move {
         let file = args.blob(0, "file")?;
-        args.check_options(1, &RESTORE)?;
+        args.check_names(1, RESTORE)?;
         let name = args.option(1, "cluster")?;
         let name = name
             .as_string()
@@ -96,7 +84,7 @@ pub fn install(api: &Api) {
 /// A call with an id and a timeout. Only a replacement has a result: the new node.
 async fn change(control: &Control, args: Arguments, goal: fn(u64) -> Goal) -> super::Outcome {
     let goal = goal(args.node(0, "id")?);
-    args.check_options(1, &TIMED)?;
+    args.check_names(1, TIMED)?;
     let timeout_ms = args.timeout_ms(1, control.members.default_timeout_ms())?;
     let node = control.members.change_within(goal, timeout_ms).await?;
     Ok(if let Goal::Replace(_) = goal {

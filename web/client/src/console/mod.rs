@@ -75,7 +75,7 @@ impl Api {
             if let Err(error) = page.check_target() {
                 return Promise::reject(&thrown(&error));
             }
-            let result = call(Arguments(arguments, name));
+            let result = call(Arguments(arguments));
             future_to_promise(async move { result.await.map_err(|error| thrown(&error)) })
         });
         set(&self.object, name, &function);

@@ -1,21 +1,12 @@
 //! The console's calls for nodes, their links and their disks.
 
 use super::Api;
-use super::arguments::Options;
 use super::results::{done, plain};
 use model::archive::ARCHIVE;
 use model::{ApiError, FaultyLink, Place, Stored};
 
-const CRASH: Options = Options {
-    decisive: &["wipe"],
-    other: &[],
-    optional: false,
-};
-const CORRUPT: Options = Options {
-    decisive: &["what", "where"],
-    other: &[],
-    optional: false,
-};
+const CRASH: &[&str] = &["wipe"];
+const CORRUPT: &[&str] = &["what", "where"];
 
 pub fn install(api: &Api) {
     api.add_for_nodes("start", |me, args| async move {
@@ -28,7 +19,7 @@ pub fn install(api: &Api) {
         let id = args.node(0, "id")?;
         // `ids.map(tabraft.crash)` passes a number here.
         if args.0.get(1).is_object() {
-            args.check_options(1, &CRASH)?;
+            args.check_names(1, CRASH)?;
             if args.flag(1, "wipe")? == Some(true) {
                 return done(me.members.crash_and_wipe(id).await);
             }
@@ -82,7 +73,7 @@ pub fn install(api: &Api) {
     });
     api.add_for_nodes("corrupt", |me, args| async move {
         let id = args.disk(0)?;
-        args.check_options(1, &CORRUPT)?;
+        args.check_names(1, CORRUPT)?;
         let what = args.choice(
             1,
             "what",

@@ -2,7 +2,7 @@
 
 use wasm_bindgen::prelude::*;
 
-use super::options::{Options, option_count};
+use super::options::option_count;
 use super::{Arguments, TIMEOUT_MS_MAX, WHOLE_MAX, unreadable, whole};
 use model::{ApiError, CallOptions, Consistency};
 
@@ -27,7 +27,7 @@ extern "C" {
 
 impl Arguments {
     /// The options of a call for data.
-    pub fn call(&self, at: u32, known: &Options) -> Result<CallOptions, ApiError> {
+    pub fn call(&self, at: u32, known: &[&str]) -> Result<CallOptions, ApiError> {
         let mut call = CallOptions::default();
         let Some(given) = self.options(at)? else {
             return Ok(call);
@@ -46,7 +46,7 @@ impl Arguments {
         let consistency = options.consistency().map_err(unreadable)?;
         let found = [&timeout_ms, &node, &consistency];
         if count != found.iter().filter(|it| !it.is_undefined()).count() as u32 {
-            self.check_options(at, known)?;
+            self.check_names(at, known)?;
         }
         call.consistency = match consistency.as_string().as_deref() {
             None if consistency.is_undefined() => Consistency::Linearizable,

@@ -3,7 +3,7 @@
 use js_sys::Array;
 use wasm_bindgen::JsCast;
 
-use super::{Arguments, Options, WHOLE_MAX, whole};
+use super::{Arguments, WHOLE_MAX, whole};
 use model::archive::ARCHIVE;
 use model::settings::{Setting, Values};
 use model::worker::inside::{DiskQuery, RECORDS_MAX};
@@ -105,12 +105,7 @@ impl Arguments {
     }
 
     pub fn fault(&self, at: u32) -> Result<LinkFault, ApiError> {
-        let known = Options {
-            decisive: &["lossPct", "duplicatePct", "delayMs", "jitterMs"],
-            other: &[],
-            optional: false,
-        };
-        self.check_options(at, &known)?;
+        self.check_names(at, &["lossPct", "duplicatePct", "delayMs", "jitterMs"])?;
         Ok(LinkFault {
             loss_pct: self.number(at, "lossPct", 100.0)?,
             duplicate_pct: self.number(at, "duplicatePct", 100.0)?,
