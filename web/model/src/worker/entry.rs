@@ -2,6 +2,7 @@
 
 use tabraft::kv::{NO_SESSION, Op};
 use tabraft::node::Node;
+use tabraft::node::capacity::is_placeholder;
 use tabraft::node::entry::{Content, Slot};
 use tabraft::wire::MemberChange;
 
@@ -75,6 +76,9 @@ pub(crate) fn brief(content: &Content, skipped: Option<Skipped>) -> Command {
         Content::Write { session, seq, op } if is_give_up(*session, *seq) => {
             Command::Text(format!("cancel write: {}", brief_key(op.key())))
         }
+        Content::Write { op, .. } if is_placeholder(op) => {
+            Command::Text("refused: cluster full".to_owned())
+        }
         Content::Write { op, .. } => Command::Write {
             key: brief_key(op.key()),
             write: match op {
@@ -108,7 +112,7 @@ fn written(slot: &Slot) -> (Option<String>, Option<String>) {
     else {
         return (None, None);
     };
-    if is_give_up(*session, *seq) {
+    if is_give_up(*session, *seq) || is_placeholder(op) {
         return (None, None);
     }
     let value = match op {
@@ -147,6 +151,10 @@ fn asks(content: &Content) -> (&'static str, String) {
         Content::Open => (
             "session",
             "opens a client's session, whose number is this index".to_owned(),
+        ),
+        Content::Write { op, .. } if is_placeholder(op) => (
+            "session",
+            "stands for a write that the leader refused, because the cluster was full. This entry changes no data".to_owned(),
         ),
         Content::Write {
             session: NO_SESSION,
@@ -270,6 +278,17 @@ mod tests {
         let (kind, term, _, text) = words(Slot::Compacted { snapshot: 9 });
         assert_eq!((kind, term), ("compacted", 0));
         assert_eq!(text, "compacted: the snapshot at 9 includes it");
+    }
+
+    #[test]
+    fn a_refusal_of_a_full_cluster_is_not_shown_as_a_delete() {
+        let content = Content::Write {
+            session: 5,
+            seq: 3,
+            op: Op::Delete { key: String::new() },
+        };
+        assert!(asks(&content).1.contains("the cluster was full"));
+        assert!(matches!(brief(&content, None), Command::Text(text) if text.contains("full")));
     }
 
     #[test]
