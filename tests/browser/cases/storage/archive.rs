@@ -160,8 +160,8 @@ pub async fn archive_outlives_tabs_and_records(case: &Case) -> Result<()> {
 }
 
 pub async fn archive_is_refused(case: &Case) -> Result<()> {
-    // The last finds the cluster that the one before has made.
-    for query in ["&engine=sim", "&durability=relaxed", ""] {
+    case.open_healthy(3, "").await?;
+    for query in ["&engine=sim", ""] {
         let tab = case.open("main", &format!("{ON}{query}")).await?;
         tab.shows_notices(&[model::api::notice::Cause::BadParameter])
             .await?;

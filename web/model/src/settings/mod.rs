@@ -21,6 +21,7 @@ use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 use tabraft::node::Limits;
+use tabraft::planted::Bug;
 use tabraft::sim::copies::VolatileState;
 
 pub use self::behaviour::Behaviour;
@@ -322,6 +323,11 @@ impl Settings {
                 "The address says archive=on. It was ignored, because {reason}."
             ));
         }
+        // A power cut could take committed entries from relaxed nodes, and leave them in the archive.
+        if settings.archive && settings.durability == Durability::Relaxed {
+            settings.durability = Durability::Strict;
+            notices.push("The URL says durability=relaxed. It was ignored, because a cluster with an archive must flush every write.".to_owned());
+        }
         if settings.view == View::Node && settings.own_node().is_none() {
             settings.view = View::All;
             notices.push("The address says view=node. It was ignored, because it needs one node in a tab, such as host=2.".to_owned());
@@ -336,15 +342,12 @@ impl Settings {
     }
 
     /// Why such a cluster can't have an archive.
-    pub fn refuses_archive(&self) -> Option<&'static str> {
-        match (self.engine, self.durability) {
-            (Engine::Tabs, Durability::Strict) => None,
-            (Engine::Tabs, Durability::Relaxed) => Some(
-                "with durability=relaxed, a power cut could take committed entries from the nodes and leave them in the archive",
-            ),
-            (Engine::Room, _) => Some("the devices of a room share no storage"),
-            (Engine::Etcd, _) => Some("etcd has its own storage"),
-            (Engine::Simulated, _) => Some("a simulation stores nothing"),
+    fn refuses_archive(&self) -> Option<&'static str> {
+        match self.engine {
+            Engine::Tabs => None,
+            Engine::Room => Some("the devices of a room share no storage"),
+            Engine::Etcd => Some("etcd has its own storage"),
+            Engine::Simulated => Some("a simulation stores nothing"),
         }
     }
 
@@ -382,7 +385,10 @@ impl Settings {
             "room" => self.engine = Engine::Room,
             "seed" => self.simulation.seed = number(value, &(0..=u64::from(u32::MAX)))? as u32,
             "scenario" => self.simulation.scenario = Some(number(value, &(0..=SCENARIO_MAX))?),
-            "bug" => self.simulation.bug = cluster_name(value)?,
+            "bug" if Bug::named(value).is_none() => {
+                return Err("a planted bug, such as VoteNotPersisted".to_owned().into());
+            }
+            "bug" => value.clone_into(&mut self.simulation.bug),
             "speed" => self.simulation.speed = decimal(value, &SPEEDS)?,
             "copy" => self.simulation.copy = cluster_name(value)?,
             "leaders" => self.simulation.leaders = node_ids(value)?,

@@ -4,8 +4,8 @@
 
 use super::{BadParameter, unknown};
 
-/// These choose a cluster, or a kind of cluster.
-const CHOOSERS: [&str; 4] = ["cluster", "engine", "room", "copy"];
+/// These choose a cluster, or a kind of cluster. One that was created without its archive could never get it.
+const CHOOSERS: [&str; 5] = ["cluster", "engine", "room", "copy", "archive"];
 /// These open a simulation with any value, but not if their name is misspelled.
 const OPEN_SIMULATION: [&str; 3] = ["logs", "puzzle", "story"];
 /// Whoever gives one of these expects a simulation.

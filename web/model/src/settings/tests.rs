@@ -122,6 +122,7 @@ fn a_url_that_does_not_say_which_data_to_open_has_no_default() {
         ("engin=sim", "“engin”"),
         ("log=1-1", "“log”"),
         ("room=", "room="),
+        ("archive=yess", "archive=yess"),
         ("engine=sim&copy=a/b", "copy=a/b"),
         ("copy=demo", "“copy”"),
         ("seed=5", "“seed”"),
@@ -374,10 +375,22 @@ fn the_manual_has_each_setting_with_its_default() {
 }
 
 #[test]
-fn only_durable_tabs_have_an_archive() {
+fn an_archive_keeps_the_durability_strict() {
+    let (settings, notices) = Address::read("?archive=on&durability=relaxed").settings();
+    assert!(settings.archive && settings.durability == Durability::Strict);
+    assert!(notices[0].contains("durability=relaxed"));
+}
+
+#[test]
+fn an_unknown_bug_is_named() {
+    let (_, notices) = Address::read("?engine=sim&bug=VoteNotPersistd").settings();
+    assert!(notices.concat().contains("bug=VoteNotPersistd"));
+}
+
+#[test]
+fn only_tabs_have_an_archive() {
     for (other, is_kept) in [
         (("nodes", "2"), true),
-        (("durability", "relaxed"), false),
         (("room", "a"), false),
         (("engine", "etcd"), false),
         (("engine", "sim"), false),
