@@ -5,6 +5,7 @@ use tabraft_browser_tests::prelude::*;
 
 use super::close_tab::take_tour;
 use super::experiments::WHOLE;
+use crate::settings::every_link::open_links_with_every_parameter;
 
 /// The keys that activities would write if they didn't look first. Their value is one that *Keep writing* could have written.
 const KEYS: &str = "greeting count count2 x y z !x !y !z e1 e2 e3 e4 e5 load/0 load/1 bench/0 bench/1 \
@@ -36,6 +37,8 @@ pub async fn visitor_data_is_kept(case: &Case) -> Result<()> {
         lessons(&tab, &before).await?;
         if nodes == 3 {
             measurements_and_loads(&tab, &before).await?;
+            let is_kept = async |link: &str| check(&tab, &before, link).await;
+            open_links_with_every_parameter(case, "try-3", is_kept).await?;
             keep_writing_and_tour(case, &tab, &before).await?;
         }
     }

@@ -52,7 +52,7 @@ pub async fn open_links_with_every_parameter(
         let tab = Tab::open_blank(&case.browser).await?;
         let url = case.server.page(&format!("?cluster={cluster}&{link}"));
         tab.navigate(&url).await?;
-        tab.until("window.tabraft?.ready.then(() => true)")
+        tab.until("await window.tabraft?.ready.then(() => true)")
             .await
             .with_context(|| link.clone())?;
         tab.close().await?;

@@ -46,8 +46,9 @@ pub async fn a_links_settings_end_with_its_tab(case: &Case) -> Result<()> {
     };
     let plain = case.open_healthy(3, "").await?;
     plain.call("configure", json!([{ "tickMs": 60 }])).await?;
-    let stored = "return localStorage['tabraft:main:settings']";
+    let stored = "return localStorage[`tabraft:${(await tabraft.status()).cluster}:settings`]";
     let before = plain.execute(stored).await?;
+    ensure!(before.is_string(), "no settings were stored");
 
     let linked = case.open("main", "&link_loss_pct=3&tick_ms=70").await?;
     plain.until(&has(3, 60)).await?;
