@@ -174,7 +174,7 @@ declare namespace Tabraft {
   type Timed = {
     /**
      * How long the call may take, not counting the time in which the tab was frozen. The default is 5,000 for reads and writes, and 15,000 for calls
-     * that concern members and snapshots. The maximum is 600,000.
+     * that concern members and snapshots. Except for snapshots, it grows with a long election timeout. The maximum is 600,000.
      */
     timeoutMs?: number;
   };
@@ -531,8 +531,8 @@ declare namespace Tabraft {
     settled(): Promise<Status>;
     /** The code of the error that a call ends with, or "acknowledged" if it succeeds. */
     refusal(call: Promise<unknown>): Promise<string>;
-    /** Makes a write, and returns how many milliseconds it took. */
-    writes(key: string, value?: Value): Promise<number>;
+    /** Writes an unused key that begins with `name`, which `keys[name]` then holds. Returns how many milliseconds the write took. */
+    writes(name: string, value?: Value): Promise<number>;
     /** Waits until this much of the cluster's time has passed. */
     sleep(ms: number): Promise<void>;
     /** From now on, changes of the settings that `settings` names end with the experiment, even if this tab ends. */
