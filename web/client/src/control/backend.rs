@@ -13,6 +13,11 @@ pub(crate) trait Backend {
         8 << 20
     }
 
+    /// The most bytes of keys and values that one answer can carry to this tab, if there is a limit.
+    fn page_bytes_max(&self) -> Option<u32> {
+        None
+    }
+
     /// The nodes whose disks are in this browser. `None` for all.
     fn disks(&self) -> Option<Vec<u64>> {
         None

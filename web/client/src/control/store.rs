@@ -12,13 +12,9 @@ use tabraft::wire::{Answer, Ask, Read};
 
 use super::peers::Peers;
 use crate::data::store::{Store, StoreFuture, Watch};
-use crate::kinds::room;
 use crate::state::updates::Subscriber;
 use model::outcome::search::has_effect;
 use model::{ApiError, CallOptions, Consistency, Update, Written};
-
-/// A room carries no message above 8 MiB, and the message has headers too.
-const ROOM_PAGE_BYTES_MAX: u32 = (8 << 20) - (4 << 10);
 
 pub struct NodeStore(pub &'static Peers);
 
@@ -67,8 +63,8 @@ impl Store for NodeStore {
     }
 
     fn page(&self, mut query: Query, options: CallOptions) -> StoreFuture<Page> {
-        if room::server::room().is_some() {
-            query.bytes_max = ROOM_PAGE_BYTES_MAX;
+        if let Some(bytes_max) = self.0.backend.page_bytes_max() {
+            query.bytes_max = bytes_max;
         }
         let read = read(options);
         self.call(

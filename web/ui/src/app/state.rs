@@ -1,6 +1,7 @@
 //! The handles that the parts of the page share.
 
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 
 use crate::app::bar::{summary, title};
 use crate::cluster::controls::Controls;
@@ -60,6 +61,10 @@ impl AppState {
         live::commands::follow(client, live);
         live::archive::follow(client, live);
         Navigation::provide(client, live, player, guide.lesson());
+        let has_no_cluster = RwSignal::new(false);
+        spawn_local(async move {
+            has_no_cluster.try_set(client.cluster().page.ready().await.is_err());
+        });
         Self {
             client,
             live,
@@ -69,7 +74,7 @@ impl AppState {
             controls,
             guide,
             room,
-            summary: summary::follow(client, shown, room, is_informed, reports.settings),
+            summary: summary::follow(has_no_cluster, shown, room, is_informed, reports.settings),
             requests: Requests::new(client, shown, live.ledger),
             tab_name: title::follow(client, live),
         }

@@ -129,6 +129,11 @@ impl ClusterKind for RoomCluster {
 }
 
 impl Backend for Keeper {
+    /// A room carries no message above 8 MiB, and the message has headers too.
+    fn page_bytes_max(&self) -> Option<u32> {
+        Some((8 << 20) - (4 << 10))
+    }
+
     fn window_bytes(&self) -> usize {
         WINDOW_BYTES
     }

@@ -1,25 +1,19 @@
 //! Chooses the sentence about the moment that is shown.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
-use crate::state::live::Client;
 use crate::state::shown::Shown;
 use client::kinds::room::server::Room;
 use model::settings::Settings;
 use view_model::summary::{self, Absence, Badge, Claim, Faults, Help, Observation, Summary};
 
 pub fn follow(
-    client: Client,
+    has_no_cluster: RwSignal<bool>,
     shown: Shown,
     room: Option<Memo<Room>>,
     is_informed: RwSignal<bool>,
     settings: RwSignal<Settings>,
 ) -> Memo<Summary> {
-    let has_no_cluster = RwSignal::new(false);
-    spawn_local(async move {
-        has_no_cluster.try_set(client.cluster().page.ready().await.is_err());
-    });
     Memo::new(move |_| {
         if has_no_cluster.get() && !shown.viewing.get() {
             return Summary::of_page(Badge::Offline, Observation::NotOpened);
