@@ -153,7 +153,7 @@ test-wasm:
 lint: lint-page lint-native ## Check the format, run clippy, build the library's docs, and run ESLint, tsc and the tests of scripts
 lint-page:
 	@web/setup.sh lint
-	@NODE_PATH="$(SHARE)/eslint/node_modules" "$(SHARE)/eslint/node_modules/.bin/eslint" --config web/eslint.config.cjs www web tests
+	@NODE_PATH="$(SHARE)/@eslint/js/node_modules" "$(SHARE)/eslint/node_modules/.bin/eslint" --config web/eslint.config.cjs www web tests
 	@"$(SHARE)/typescript/node_modules/.bin/tsc" --project web
 	@node --test --test-reporter=spec tests/scripts/*.test.mjs
 lint-native: lint-crates lint-rest

@@ -195,8 +195,10 @@ pub fn encode<T: serde::Serialize>(kind: Kind, value: &T) -> Vec<u8> {
 
 /// Like [`encode`], for a value whose format has versions of its own.
 pub fn encode_version<T: serde::Serialize>(kind: Kind, version: u8, value: &T) -> Vec<u8> {
-    seal_version(kind, version, |buffer| postcard::to_extend(value, buffer))
-        .unwrap_or_else(|error| unreachable!("plain data always encodes: {error}"))
+    seal_version(kind, version, |mut buffer| {
+        postcard::to_extend(value, &mut buffer).map(|()| buffer)
+    })
+    .unwrap_or_else(|error| unreachable!("plain data always encodes: {error}"))
 }
 
 /// Opens a frame and decodes its payload with postcard. Bytes left over after the value are an
@@ -219,8 +221,5 @@ pub fn decode_version<T: serde::de::DeserializeOwned>(
 }
 
 fn decode_payload<T: serde::de::DeserializeOwned>(payload: &[u8]) -> Result<T, FrameError> {
-    match postcard::take_from_bytes(payload) {
-        Ok((value, [])) => Ok(value),
-        _ => Err(FrameError::Contents),
-    }
+    postcard::from_bytes_exact(payload).map_err(|_| FrameError::Contents)
 }

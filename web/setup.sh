@@ -26,14 +26,16 @@ cd "$(dirname "$0")/.."
 
 TARGET=wasm32-unknown-unknown
 # After changing a version, put the hashes of its downloads into web/downloads.sha256.
-TRUNK=0.21.14
+TRUNK=0.21.14 # the newest that conda-forge has
 TRUNK_OLDEST=0.21
 TRUNK_UNTRIED=0.23
 CHROME=153.0.8010.12
 WASM_SPLIT=118 # npm's Binaryen has none, and conda-forge's is older than wasm-opt must be
 GECKODRIVER_VERSION=0.37.1
-AXE=4.14.1
-ESLINT=9.39.5 # later ones need a newer Node.js than Debian and Ubuntu have
+NODE=26
+AXE=4.14.2
+ESLINT=10.17.0
+ESLINT_RULES=10.0.1
 TYPESCRIPT=7.1.2
 CARGO_ABOUT=0.9.3
 DEXIE=4.4.7
@@ -141,11 +143,13 @@ from_crate() {
   "${install[@]}" --locked 2>/dev/null || { say "that failed with its lock file, so Cargo now chooses its dependencies"; "${install[@]}"; }
 }
 
+have_node() { at_least "$NODE" "$(version node)"; }
+
 # from_npm PACKAGE VERSION: installs it in $share.
 from_npm() {
   local folder=$share/$1
   if grep -qs "\"version\": \"$2\"" "$folder/node_modules/$1/package.json"; then return; fi
-  have npm || from_apt "$1" nodejs npm || { say "$1 comes from npm: install Node.js to have it"; return 1; }
+  have_node || { say "$1 comes from npm: install Node.js $NODE or later to have it"; return 1; }
   mkdir -p "$folder"
   npm install --prefix "$folder" --no-audit --no-fund --loglevel=error "$1@$2" >/dev/null
 }
@@ -221,7 +225,7 @@ get_wasm_bindgen() {
   for crate in wasm-bindgen-cli-support walrus wasmparser wasm-encoder rustc-demangle leb128fmt; do
     optimized+=(--config "profile.release.package.$crate.opt-level=2")
   done
-  name=wasm-bindgen-$WASM_BINDGEN-$triple.tar.gz
+  name=wasm-bindgen-$WASM_BINDGEN-${triple/aarch64-unknown-linux-musl/aarch64-unknown-linux-gnu}.tar.gz
   from_github "wasm-bindgen/wasm-bindgen/releases/download/$WASM_BINDGEN/$name" wasm-bindgen wasm-bindgen-test-runner ||
     from_crate wasm-bindgen-cli "$WASM_BINDGEN" --no-default-features --bin wasm-bindgen --bin wasm-bindgen-test-runner "${optimized[@]}"
 }
@@ -326,7 +330,7 @@ get_cargo_about() {
   from_crate cargo-about "$CARGO_ABOUT" --features cli "${optimized[@]}"
 }
 
-get_linters() { from_npm eslint "$ESLINT" && from_npm typescript "$TYPESCRIPT"; }
+get_linters() { from_npm eslint "$ESLINT" && from_npm @eslint/js "$ESLINT_RULES" && from_npm typescript "$TYPESCRIPT"; }
 
 # optional NAME COMMAND...: goes on without a tool. The build and the tests say what that costs, and fail in CI.
 optional() { "${@:2}" || say "$1 could not be installed"; }
@@ -334,6 +338,7 @@ optional() { "${@:2}" || say "$1 could not be installed"; }
 for_lint() {
   get_rust
   [[ $(version rustc). == "$RUST".* ]] || say "the lints are those of Rust $RUST. Rust $(version rustc) may report more."
+  have_node || die "the lints need Node.js $NODE or later."
   get_linters || die "ESLint and TypeScript could not be installed."
 }
 for_serve() { get_rust; get_trunk; get_wasm_bindgen; }

@@ -24,5 +24,5 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/rust
-      - run: cargo install --locked cargo-deny@0.19.0
+      - run: cargo install --locked cargo-deny@0.22.3
       - run: cargo deny --workspace --locked check advisories licenses sources

@@ -26,16 +26,13 @@ pub enum Command {
 
 impl Command {
     pub fn encode(&self) -> Vec<u8> {
-        postcard::to_stdvec(self)
+        postcard::to_vec(self)
             .unwrap_or_else(|error| unreachable!("plain data always encodes: {error}"))
     }
 
     /// Returns `None` if the bytes are not a valid command.
     pub fn decode(bytes: &[u8]) -> Option<Self> {
-        match postcard::take_from_bytes(bytes) {
-            Ok((command, [])) => Some(command),
-            _ => None,
-        }
+        postcard::from_bytes_exact(bytes).ok()
     }
 }
 

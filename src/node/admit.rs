@@ -117,8 +117,5 @@ fn append_is_sound(message: &RaftMessage) -> bool {
 /// The entry's data holds the same change as protobuf. Only raft-rs on the leader that proposed it
 /// reads that.
 pub fn decode_changes(context: &[u8]) -> Option<Vec<MemberChange>> {
-    match postcard::take_from_bytes(context) {
-        Ok((changes, [])) => Some(changes),
-        _ => None,
-    }
+    postcard::from_bytes_exact(context).ok()
 }

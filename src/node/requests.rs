@@ -240,7 +240,7 @@ impl Node {
         if let Err(refusal) = self.check_changes(changes) {
             return replies.push(refused(refusal));
         }
-        let context = postcard::to_stdvec(changes).unwrap_or_default();
+        let context = postcard::to_vec(changes).unwrap_or_default();
         let index = self.raw.raft.raft_log.last_index() + 1;
         let term = self.raw.raft.term;
         let change = conf_change(changes);
@@ -337,7 +337,7 @@ impl Node {
         let standing = (raft.term, raft.leader_id, raft.commit_to_current_term());
         if let Some(round) = self.reads.next_round(self.tick, standing) {
             let context = (self.config.id, self.config.epoch, round);
-            let context = postcard::to_stdvec(&context).unwrap_or_default();
+            let context = postcard::to_vec(&context).unwrap_or_default();
             self.raw.read_index(context);
         }
     }
@@ -351,7 +351,7 @@ impl Node {
         let mut request = request.into_raft();
         if let Some(entry) = request.entries.first_mut() {
             let mut context = entry.data.to_vec();
-            context.extend(postcard::to_stdvec(&number).unwrap_or_default());
+            context.extend(postcard::to_vec(&number).unwrap_or_default());
             entry.data = context.into();
         }
         self.raw.step(request)

@@ -5,6 +5,7 @@ use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
+use postcard::SerializerError;
 use raft::eraftpb;
 use serde::de::Visitor;
 use serde::ser::Error as _;
@@ -26,7 +27,7 @@ struct Shared {
 const OVERHEAD: usize = 16;
 
 impl Entries {
-    fn encoded(&self) -> postcard::Result<&[u8]> {
+    fn encoded(&self) -> Result<&[u8], SerializerError<!, !>> {
         let Some(shared) = &self.0 else {
             return Ok(&[]);
         };
@@ -34,8 +35,8 @@ impl Entries {
             return Ok(encoded);
         }
         let bytes = |entry: &LogEntry| entry.data.len() + entry.context.len() + OVERHEAD;
-        let room = Vec::with_capacity(shared.list.iter().map(bytes).sum());
-        let encoded = postcard::to_extend(&shared.list, room)?;
+        let mut encoded = Vec::with_capacity(shared.list.iter().map(bytes).sum());
+        postcard::to_extend(&shared.list, &mut encoded)?;
         Ok(shared.encoded.get_or_init(|| encoded.into()))
     }
 
@@ -112,8 +113,8 @@ impl Visitor<'_> for Encoded {
         if bytes.is_empty() {
             return Ok(Entries::default());
         }
-        match postcard::take_from_bytes::<Vec<LogEntry>>(bytes) {
-            Ok((list, [])) if !list.is_empty() => Ok(list.into()),
+        match postcard::from_bytes_exact::<Vec<LogEntry>>(bytes) {
+            Ok(list) if !list.is_empty() => Ok(list.into()),
             _ => Err(E::custom("these are no entries")),
         }
     }
@@ -200,7 +201,7 @@ mod tests {
         for count in 0..4 {
             let list: Vec<_> = (1..=count).map(entry).collect();
             let sent = Sharing::default().entries(list.clone());
-            let bytes = postcard::to_allocvec(&sent).expect("they encode");
+            let bytes = postcard::to_vec(&sent).expect("they encode");
             let (arrived, rest) = postcard::take_from_bytes::<Entries>(&bytes).expect("entries");
             assert!(rest.is_empty());
             assert_eq!(arrived, sent);
@@ -214,8 +215,8 @@ mod tests {
         let sent = Entries::from(vec![LogEntry::from(entry(1))]);
         let whole = sent.encoded().expect("they encode").to_vec();
         let arrive = |bytes: &[u8]| {
-            let bytes = postcard::to_allocvec(&Bytes::copy_from_slice(bytes)).expect("bytes");
-            postcard::from_bytes::<Entries>(&bytes).is_ok()
+            let bytes = postcard::to_vec(&Bytes::copy_from_slice(bytes)).expect("bytes");
+            postcard::from_bytes_exact::<Entries>(&bytes).is_ok()
         };
         assert!(arrive(&whole) && arrive(&[]));
         assert!(!arrive(&whole[..whole.len() - 1]), "cut short");

@@ -2,7 +2,6 @@
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
-use std::convert::Infallible;
 use std::hint::black_box;
 
 use tabraft::frame::{Kind, seal};
@@ -11,9 +10,7 @@ use tabraft::wal::{Record, Snapshot};
 use tabraft::wire::Envelope;
 
 fn sealed(kind: Kind, payload: &[u8]) -> Vec<u8> {
-    let Ok(bytes) = seal(kind, |header| {
-        Ok::<_, Infallible>([&header, payload].concat())
-    });
+    let Ok(bytes) = seal(kind, |header| Ok::<_, !>([&header, payload].concat()));
     bytes
 }
 
@@ -54,7 +51,7 @@ fn claimed_lengths_allocate_nothing() {
         let most = rng.u8(1..8);
         let before: Vec<u8> = (0..rng.usize(0..40)).map(|_| rng.u8(0..=most)).collect();
         for claimed in [1 << 20, u64::MAX] {
-            let length = postcard::to_stdvec(&claimed).expect("it is a number");
+            let length = postcard::to_vec(&claimed).expect("it is a number");
             let payload = [&before[..], &length, &[0; 8]].concat();
             let [envelope, record, snapshot] =
                 [Kind::Envelope, Kind::Record, Kind::Snapshot].map(|kind| sealed(kind, &payload));

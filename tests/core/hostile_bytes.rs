@@ -24,7 +24,7 @@ const CLUSTER: u64 = messages::CLUSTER;
 fn sealed(kind: Kind, payload: &[u8]) -> Vec<u8> {
     let sealed = frame::seal(kind, |mut buffer| {
         buffer.extend_from_slice(payload);
-        Ok::<_, std::convert::Infallible>(buffer)
+        Ok::<_, !>(buffer)
     });
     match sealed {
         Ok(bytes) => bytes,

@@ -43,6 +43,17 @@ fn every_command_installs_the_same_trunk() {
 }
 
 #[test]
+fn everything_asks_for_the_same_rust_and_node() {
+    let rust = BTreeSet::from([version("Cargo.toml", "rust-version = \"")]);
+    assert_eq!(after(&read("README.md"), "(https://rustup.rs) "), rust);
+    assert_eq!(after(&read("docs/systems.md"), "You need Rust "), rust);
+    let node = BTreeSet::from([version("web/setup.sh", "\nNODE=")]);
+    let action = read(".github/actions/browsers/action.yml");
+    assert_eq!(after(&action, "node-version: "), node);
+    assert_eq!(after(&read("docs/systems.md"), "need Node.js "), node);
+}
+
+#[test]
 fn the_hashes_are_for_the_named_versions() {
     let hashes = read("web/downloads.sha256");
     for version in [

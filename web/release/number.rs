@@ -41,7 +41,10 @@ pub fn number(folder: &Path) -> Result<String> {
 }
 
 pub(crate) fn digest(content: impl AsRef<[u8]>) -> String {
-    format!("{:x}", Sha256::digest(content))
+    Sha256::digest(content)
+        .iter()
+        .map(|byte| format!("{byte:02x}"))
+        .collect()
 }
 
 /// Adds the files of a folder by their addresses. Hidden ones, such as `.DS_Store`, are left out.

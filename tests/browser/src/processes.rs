@@ -11,7 +11,7 @@ use sysinfo::{Pid, ProcessRefreshKind, ProcessStatus, ProcessesToUpdate, Signal,
 use crate::wait::eventually;
 
 fn table(kind: ProcessRefreshKind) -> System {
-    let mut system = System::new();
+    let mut system = System::new().expect("the tests can't list processes on this system");
     system.refresh_processes_specifics(ProcessesToUpdate::All, true, kind.without_tasks());
     system
 }

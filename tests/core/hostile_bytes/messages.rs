@@ -243,8 +243,7 @@ fn data() -> impl Strategy<Value = Bytes> {
 }
 
 fn context() -> impl Strategy<Value = Bytes> {
-    let changes =
-        changes().prop_map(|changes| postcard::to_stdvec(&changes).expect("can't encode"));
+    let changes = changes().prop_map(|changes| postcard::to_vec(&changes).expect("can't encode"));
     prop_oneof![
         4 => Just(Vec::new()),
         4 => changes,

@@ -7,8 +7,6 @@
 //!
 //! The core's tests replay the corpus with the same functions.
 
-use std::convert::Infallible;
-
 use model::settings::{self, Settings};
 use tabraft::check::edn;
 use tabraft::check::linear::check;
@@ -45,7 +43,7 @@ pub const TARGETS: [(&str, Target); 7] = [
 pub fn sealed(kind: Kind, payload: &[u8]) -> Vec<u8> {
     let sealed = frame::seal(kind, |mut buffer| {
         buffer.extend_from_slice(payload);
-        Ok::<_, Infallible>(buffer)
+        Ok::<_, !>(buffer)
     });
     match sealed {
         Ok(bytes) => bytes,

@@ -94,8 +94,7 @@ pub fn Map(
                     .is_paper
                     .get()
                     .then(|| "Drag a node away to split the network.".to_owned()),
-                _ => Some("Drag a node across the wall.".to_owned())
-                    .filter(|_| !sides.read().is_empty()),
+                _ => (!sides.read().is_empty()).then(|| "Drag a node across the wall.".to_owned()),
             })
     });
     let is_row = Memo::new(move |_| is_strip.get() && shown.has_inside());
