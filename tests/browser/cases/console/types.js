@@ -37,7 +37,7 @@ async function useTabs(endpoints) {
   });
   await tabraftExperiments.run("write");
   /** @type {Tabraft.Lack} */
-  const lack = record("Lack", { words: "Press Heal.", at: "heal", repair: tabraft.heal, passes: false, back: 0 });
+  const lack = record("Lack", { words: "Press Heal.", at: "heal", repair: tabraft.heal, isOnRequest: false, passes: false, back: 0 });
   const step = { look: () => "", broken: () => undefined, needs: [() => lack] };
   tabraftExperiments.add({ id: "large", title: "", about: "", nodes: 9, steps: [step], outcome: () => [] });
   tabraftExperiments.of("large");
@@ -120,7 +120,10 @@ function compare(value, type, path) {
     if (!all.includes(name) && !all.includes(JSON.stringify(value))) found.wrong.add(`${path} is ${value}`);
     return;
   }
-  const methods = value.constructor.name === "Lab" ? Object.getOwnPropertyNames(value.constructor.prototype).slice(1) : [];
+  const methods = [];
+  for (let kind = value.constructor; kind.name.endsWith("Lab"); kind = Object.getPrototypeOf(kind)) {
+    methods.push(...Object.getOwnPropertyNames(kind.prototype).slice(1));
+  }
   for (const key of [...Object.keys(value), ...methods]) {
     const owners = all.filter((name) => objects.get(name)?.has(key));
     if (!owners.length) found.wrong.add(`${path}.${key} is not declared`);

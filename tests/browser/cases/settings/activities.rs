@@ -238,16 +238,17 @@ pub async fn notes_of_released_builds_are_obeyed(case: &Case) -> Result<()> {
         tab.run(leave, note).await?;
         tab.reload().await?;
         tab.healthy(3).await?;
-        tab.until(&format!(
+        tab.until(
             "(await tabraft.settings()).succession && !(await tabraft.scan('measure/')).length && !tabraftExperiments.cutShort()"
-        ))
+        )
         .await?;
     }
     Ok(())
 }
 
 pub async fn an_experiment_stores_no_setting(case: &Case) -> Result<()> {
-    let tab = case.open_healthy(3, "&link_delay_ms=5").await?;
+    let tab = case.open_healthy(3, "").await?;
+    tab.call("configure", json!([{ "linkDelayMs": 5 }])).await?;
     let own = tab.settings().await?;
     let run = "let seen;
         const look = async (lab) => {

@@ -106,9 +106,13 @@ pub async fn released_data(case: &Case) -> Result<()> {
             .await?;
             pair.execute("document.querySelectorAll('[data-testid=group-title][aria-expanded=false]').forEach((title) => title.click())").await?;
             for row in rows {
-                let seconds = row["medianWaitMs"].as_f64().context("no median")? / 1_000.0;
+                // A row whose trials were all discarded has no median.
+                let figure = match row["medianWaitMs"].as_f64() {
+                    Some(ms) => format!("{:.2} s", ms / 1_000.0),
+                    None => format!("{0} of {0} trials not counted", row["planned"]),
+                };
                 pair.until(&format!(
-                    "document.querySelector('.results').textContent.includes('{seconds:.2} s')"
+                    "document.querySelector('.results').textContent.includes('{figure}')"
                 ))
                 .await?;
             }
