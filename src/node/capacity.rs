@@ -3,7 +3,7 @@
 //! # How a full cluster refuses a write
 //!
 //! The leader decides, but it can't simply reply: the request may be a retry of a write that was applied, and a copy of it may
-//! arrive when there is room again. So the leader proposes the write with a [placeholder] for its operation. The session table
+//! arrive when there is room again. So the leader proposes the write with a placeholder for its operation. The session table
 //! then gives all attempts the answer of the first one in the log.
 //!
 //! The state machine itself knows no limit. If it did, a log could have another result in another build.
