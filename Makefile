@@ -47,7 +47,7 @@ endef
 # build them in turn. The simulation must stay out of that command, because Cargo would give its features to the others.
 release = cargo build --quiet --release $(WASM) -p ui -p host --bins && trunk build --release
 
-# Splits and packages that build.
+# Packages that build.
 TOOL := cargo run --quiet --bin tabraft-release --
 BUILT_TOOL := "$(or $(CARGO_TARGET_DIR),target)/debug/tabraft-release"
 
@@ -78,7 +78,6 @@ serve: ## Build the page, serve it on http://127.0.0.1:8080 and rebuild on chang
 .PHONY: build
 build: setup-build ## Put a release build into dist/, for any static file server
 	@$(release)
-	@$(TOOL) split
 	@echo "== dist/ is ready: $$(du -sh dist | cut -f1)"
 
 .PHONY: package
@@ -105,7 +104,7 @@ test-page:
 	$(call compile,test)
 	@trunk build $(DEV_FEATURES) --dist target/page
 
-# Installing, building a release and splitting it often keep only one core busy, and browsers often wait. So each of them has other work beside it.
+# Installing and building a release often keep only one core busy, and browsers often wait. So each of them has other work beside it.
 # Beside browsers, that work may get no processor for minutes, and so must have no time limits.
 .PHONY: test-ci
 test-ci: ## Test what each change must pass: also lints, and the quick cases of a release build in all browsers
@@ -115,7 +114,7 @@ test-ci: ## Test what each change must pass: also lints, and the quick cases of 
 	@rm -rf dist target/browser-failures.txt
 	$(call stage,release build and unit tests in Chromium; meanwhile native tests, \
 	  $(call both,$(release) && $(MAKE) test-wasm,$(MAKE) START=$(START) test-native test-programs,2))
-	$(call stage,splitting the release; meanwhile the other lints,$(call both,$(BUILT_TOOL) split,$(MAKE) lint-rest))
+	$(call stage,the other lints,$(MAKE) lint-rest)
 	$(call stage,main browser tests,$(MAIN_CASES))
 	$(call stage,browser tests of the release,$(RELEASE_CASES) --quick $(OR_REASONS))
 	@echo "== make test-ci passed"

@@ -3,7 +3,7 @@ const { recommended } = require("@eslint/js").configs;
 
 module.exports = [
   // These are no whole scripts: Rust code joins them with others.
-  { ignores: ["tests/browser/bench/", "tests/browser/cases/lessons/quick_visitor.js", "tests/browser/src/storage.js", "web/release/rest.js"] },
+  { ignores: ["tests/browser/bench/", "tests/browser/cases/lessons/quick_visitor.js", "tests/browser/src/storage.js"] },
   recommended,
   // tsc knows the browser's names better.
   { rules: { "no-undef": "off" } },

@@ -6,8 +6,8 @@
 #   web/setup.sh rust      Rust with the target wasm32, clippy and rustfmt
 #   web/setup.sh lint      also ESLint and TypeScript
 #   web/setup.sh serve     Rust, Trunk and wasm-bindgen, for `make serve` and `trunk serve`
-#   web/setup.sh build     also what makes a release build smaller: wasm-opt, wasm-split and Chromium. It never uses sudo
-#   web/setup.sh browsers  also the other two browsers that split a release build
+#   web/setup.sh build     also wasm-opt, for a release build. It never uses sudo
+#   web/setup.sh browsers  also Chromium, Firefox and WebKitGTK, with their drivers
 #   web/setup.sh test      what `make test` needs: as for `serve`, and Chromium with its driver
 #   web/setup.sh test-all  everything: also axe-core, etcd and a font
 #   web/setup.sh licences  cargo-about, for `make licences`
@@ -30,7 +30,6 @@ TRUNK=0.21.14 # the newest that conda-forge has
 TRUNK_OLDEST=0.21
 TRUNK_UNTRIED=0.23
 CHROME=153.0.8010.12
-WASM_SPLIT=118 # npm's Binaryen has none, and conda-forge's is older than wasm-opt must be
 GECKODRIVER_VERSION=0.37.1
 NODE=26
 AXE=4.14.2
@@ -67,19 +66,22 @@ at_least() { [ -n "$2" ] && [ "$(printf '%s\n' "$@" | sort -t . -k 1,1n -k 2,2n 
 case $(uname -sm) in
   "Linux x86_64") triple=x86_64-unknown-linux-musl binaryen=x86_64-linux chrome=linux64 ;;
   "Linux aarch64") triple=aarch64-unknown-linux-musl binaryen=aarch64-linux chrome= ;;
-  "Darwin x86_64") triple=x86_64-apple-darwin binaryen=x86_64-macos chrome=mac-x64 ;;
-  "Darwin arm64") triple=aarch64-apple-darwin binaryen=arm64-macos chrome=mac-arm64 ;;
+  "Darwin x86_64") triple=x86_64-apple-darwin binaryen=x86_64-macos chrome= ;;
+  "Darwin arm64") triple=aarch64-apple-darwin binaryen=arm64-macos chrome= ;;
   *) die "make needs Linux or macOS. Elsewhere, run 'trunk serve' and 'cargo test', as the README says." ;;
 esac
 
-# download ADDRESS FILE: gives up if the server can't be reached, or stops sending. A wrong hash ends the script.
+# download ADDRESS FILE: fails if no hash is known for the file, or if the server can't be reached or stops sending. A wrong hash
+# ends the script.
 download() {
   local expected
-  curl -fsL --connect-timeout 5 --speed-limit 1000 --speed-time 30 -o "$2" "$1" || return 1
   expected=$(awk -v address="$1" '$2 == address { print $1 }' web/downloads.sha256)
   if [ -z "$expected" ]; then
-    say "no hash is known for $1, so it is not checked"
-  elif [ "$(sha256 <"$2")" != "$expected" ]; then
+    say "web/downloads.sha256 has no hash for $1, so it is not downloaded. If you trust that file, put its program on the PATH yourself."
+    return 1
+  fi
+  curl -fsL --connect-timeout 5 --speed-limit 1000 --speed-time 30 -o "$2" "$1" || return 1
+  if [ "$(sha256 <"$2")" != "$expected" ]; then
     rm -f "$2"
     die "$1 doesn't have the hash in web/downloads.sha256, so it was deleted. Start again, or install that tool yourself."
   fi
@@ -101,9 +103,6 @@ from_github() {
   done
 }
 
-# from_binaryen VERSION PROGRAM
-from_binaryen() { from_github "WebAssembly/binaryen/releases/download/version_$1/binaryen-version_$1-$binaryen.tar.gz" "$2"; }
-
 # Takes Chrome for Testing and its driver from Google. The tests and the driver look for the browser beside the driver.
 from_google() {
   local folder=$share/chrome part
@@ -116,7 +115,7 @@ from_google() {
     download "https://storage.googleapis.com/chrome-for-testing-public/$CHROME/$chrome/$part-$chrome.zip" "$folder/$part.zip" &&
       unzip -q "$folder/$part.zip" -d "$folder" && rm "$folder/$part.zip" || return 1
   done
-  if [ "$chrome" = linux64 ] && ! "$folder/chrome-$chrome/chrome" --version >/dev/null; then
+  if ! "$folder/chrome-$chrome/chrome" --version >/dev/null; then
     say "Chrome for Testing doesn't start. 'ldd $folder/chrome-$chrome/chrome' shows the libraries that it lacks"
     return 1
   fi
@@ -246,15 +245,9 @@ get_trunk() {
 get_wasm_opt() {
   [ "$(version wasm-opt)" != "$WASM_OPT" ] || return 0
   say "wasm-opt $WASM_OPT"
-  from_binaryen "$WASM_OPT" wasm-opt ||
+  from_github "WebAssembly/binaryen/releases/download/version_$WASM_OPT/binaryen-version_$WASM_OPT-$binaryen.tar.gz" wasm-opt ||
     { from_npm binaryen "$WASM_OPT.0.0" && ln -sfn "$share/binaryen/node_modules/.bin/wasm-opt" "$bin/wasm-opt"; } ||
     die "wasm-opt $WASM_OPT could not be installed."
-}
-
-get_wasm_split() {
-  [ "$(version wasm-split)" != "$WASM_SPLIT" ] || return 0
-  say "wasm-split $WASM_SPLIT"
-  from_binaryen "$WASM_SPLIT" wasm-split || from_conda binaryen "$WASM_SPLIT" wasm-split
 }
 
 # Drivers can't start a snap: it is a link or a script, and can't read a profile in /tmp. tests/browser/src/locate.rs has the same rule.
@@ -332,7 +325,7 @@ get_cargo_about() {
 
 get_linters() { from_npm eslint "$ESLINT" && from_npm @eslint/js "$ESLINT_RULES" && from_npm typescript "$TYPESCRIPT"; }
 
-# optional NAME COMMAND...: goes on without a tool. The build and the tests say what that costs, and fail in CI.
+# optional NAME COMMAND...: goes on without a tool. The tests say what that costs, and fail in CI.
 optional() { "${@:2}" || say "$1 could not be installed"; }
 
 for_lint() {
@@ -342,19 +335,13 @@ for_lint() {
   get_linters || die "ESLint and TypeScript could not be installed."
 }
 for_serve() { get_rust; get_trunk; get_wasm_bindgen; }
-for_build() {
-  for_serve
-  get_wasm_opt
-  optional wasm-split get_wasm_split
-  # The split needs a browser. Without it, the first download is larger.
-  optional Chromium get_chromium
-  if have_firefox; then optional geckodriver get_geckodriver; fi
-}
+for_build() { for_serve; get_wasm_opt; }
 for_browsers() {
-  get_rust
-  optional Firefox get_firefox
-  optional WebKitGTK get_webkit
   for_build
+  optional Chromium get_chromium
+  optional Firefox get_firefox
+  if have_firefox; then optional geckodriver get_geckodriver; fi
+  optional WebKitGTK get_webkit
 }
 for_test() {
   for_serve

@@ -1,8 +1,10 @@
 // Explains why the page doesn't start or has stopped. Old browsers must be able to run this file, too.
 (function () {
   var LOADING = "Loading tabraft…";
-  var SLOW = "The server is slow or does not answer.";
-  var SLOW_MS = 15000;
+  var STALLED = "The download has stalled. The server or the network is slow, or does not answer.";
+  /// After this time without a byte, the page says so. After `patienceMs`, it reloads.
+  var STALLED_MS = 5000;
+  var patienceMs = (history.state && history.state.patienceMs) || 15000;
   var BUILD_FOLDER = "Copy the whole build folder to the server again, then reload.";
   var EXTENSION = "A browser extension may block it. Allow this address there, then reload.";
   var FROM_FILE = "tabraft cannot run from a file, because browsers load its program only from a server. "
@@ -15,15 +17,17 @@
   var MIXED_BUILDS = /LinkError|Import #\d|bindgen\w* is not a function/;
   var DIFFERENT_BUILDS = "Its files are from different builds. Reload the page.";
   var hasFailed = false;
-  /// Whether the text of index.html was replaced. A browser may have translated it.
-  var hasTold = false;
+  var isDownloading = true;
+  var isStalled = false;
+  var timer;
+  var bar = document.getElementById("loading-progress");
+  var retry = document.getElementById("loading-retry");
   /// What a policy has refused since this script started.
   var refused = "";
 
   function tell(text, link) {
     var line = document.getElementById("loading-text");
     if (!line) return false;
-    hasTold = true;
     line.textContent = text;
     if (link) {
       var anchor = document.createElement("a");
@@ -33,6 +37,47 @@
       line.appendChild(anchor);
     }
     return true;
+  }
+
+  function showStall(stalled) {
+    // A browser may have translated the text, so it is only replaced if it changes.
+    if (stalled !== isStalled) tell(stalled ? STALLED : LOADING);
+    isStalled = stalled;
+    retry.hidden = !stalled;
+  }
+
+  /// A request never ends if its connection was dropped, or if its service worker was killed with another tab. Scripts
+  /// can't be requested again without a reload. The network may only be slow, so each try gets more time.
+  function reload() {
+    history.replaceState({ patienceMs: 2 * patienceMs }, "");
+    location.reload();
+  }
+
+  /// Notes that some bytes have arrived.
+  function advanced() {
+    if (!isDownloading) return;
+    clearTimeout(timer);
+    showStall(false);
+    timer = setTimeout(function () {
+      showStall(true);
+      timer = setTimeout(reload, patienceMs - STALLED_MS);
+    }, STALLED_MS);
+  }
+
+  /// Notes that the page waits for no more files.
+  function arrived() {
+    if (!isDownloading) return;
+    isDownloading = false;
+    clearTimeout(timer);
+    showStall(false);
+    bar.hidden = true;
+    if (history.state && history.state.patienceMs) history.replaceState(null, "");
+  }
+
+  /// Shows why the page can't start here, whatever the server sends.
+  function refuse(text, link) {
+    arrived();
+    hasFailed = tell(text, link);
   }
 
   /// Shows a sentence above the page. The page works in spite of this problem.
@@ -187,7 +232,9 @@
   /// Explains why the page doesn't start. `names` are the files that it needs.
   function failed(names, error) {
     hasFailed = true;
-    if (self.origin === "null" && self !== top) return tell(SANDBOXED, location.href);
+    if (self.origin === "null" && self !== top) return refuse(SANDBOXED, location.href);
+    arrived();
+    retry.hidden = location.protocol === "file:";
     isOutdated(names).then(function (outdated) {
       if (outdated) return location.reload();
       return why(names, error).then(function (cause) { tell("tabraft did not start. " + cause); });
@@ -196,15 +243,17 @@
 
   var help = document.getElementById("loading-help");
   if (help) help.remove();
-  setTimeout(function () {
-    if (!hasTold) tell(LOADING + " " + SLOW);
-  }, SLOW_MS);
+  // The introduction describes a cluster of real nodes, beside its map.
+  if (!/^\??((cluster|nodes)=[^&]*&?)*$/.test(location.search)) document.getElementById("loading").className = "plain";
+  retry.onclick = reload;
+  bar.hidden = false;
+  advanced();
 
-  self.tabraftLoading = { explain: explain, failed: failed, look: look, notice: notice, why: why };
+  self.tabraftLoading = { advanced: advanced, arrived: arrived, explain: explain, failed: failed, look: look, notice: notice, why: why };
 
-  if (location.protocol === "file:") hasFailed = tell(FROM_FILE);
-  else if (typeof WebAssembly !== "object") tell("tabraft needs WebAssembly, which this browser does not have or does not allow.");
-  else if (!("noModule" in document.createElement("script")) || !self.fetch) tell(TOO_OLD);
+  if (location.protocol === "file:") refuse(FROM_FILE);
+  else if (typeof WebAssembly !== "object") refuse("tabraft needs WebAssembly, which this browser does not have or does not allow.");
+  else if (!("noModule" in document.createElement("script")) || !self.fetch) refuse(TOO_OLD);
 
   var stopped = false;
   /// After a trap, the program can't settle its promises.

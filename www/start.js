@@ -19,20 +19,33 @@ const scriptsHaveRun = new Promise((done) => {
   if (document.readyState === "complete") done();
 });
 
-let completed;
-const whole = new Promise((done) => (completed = done));
-/// Until the whole program is there, the page holds a lock that keeps service workers from taking it over.
-const isHeld = new Promise((held) => {
-  if (!navigator.locks) return held();
-  navigator.locks.request("tabraft-loading", { mode: "shared" }, () => (held(), whole)).catch(held);
-});
-
-/// Compiles the program while it is being downloaded, if the server sends it with the type for WebAssembly.
-async function compile(address) {
-  const response = await fetch(address);
-  if (!response.ok) throw new Error(`The server answers ${response.status}.`);
+/// Compiles a wasm module while it is being downloaded, if the server sends it with the type for WebAssembly.
+async function compile(address, onBytes = () => {}) {
+  const response = await request(address);
+  follow(response.clone(), onBytes).catch(() => {});
   const streams = response.headers.get("content-type") === "application/wasm";
   return streams ? WebAssembly.compileStreaming(response) : WebAssembly.compile(await response.arrayBuffer());
+}
+
+async function request(address) {
+  const response = await fetch(address);
+  if (!response.ok) throw new Error(`The server answers ${response.status}.`);
+  return response;
+}
+
+/// Reads a response to its end, and tells loading.js that the download hasn't stalled.
+async function follow(response, onBytes = () => {}) {
+  const reader = response.body.getReader();
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    tabraftLoading.advanced();
+    onBytes(chunk.value.length);
+  }
+}
+
+/// Only a release build knows its size. Without one, the bar shows no fraction.
+function showProgress(bytes) {
+  const bar = document.getElementById("loading-progress");
+  if (bar && program.dataset.bytes) Object.assign(bar, { max: program.dataset.bytes, value: bar.value + bytes });
 }
 
 let workerProgram;
@@ -50,13 +63,8 @@ globalThis.tabraftWorker = (address) => {
 
 /// Starts a node's worker beside the page's program.
 function startWorkerEarly() {
-  tabraftWorkerProgram(here(`worker_bg.wasm?build=${build}`)).catch(() => {});
   earlyWorker = globalThis.tabraftWorker(here(`worker_loader.js?build=${build}`));
   earlyWorker.addEventListener("error", () => (earlyWorker = undefined));
-}
-
-function preload(...names) {
-  for (const name of names) fetch(here(`${name}?build=${build}`)).then((response) => response.blob()).catch(() => {});
 }
 
 /// Loads a style sheet that most pages don't need. The page also opens if that fails.
@@ -67,46 +75,27 @@ function loadStyles(name) {
   });
 }
 
-/// Loads the workers' files while the page's program starts, if this page will probably host nodes.
+/// Downloads the files of the workers that this tab will probably start. The workers report what is wrong with them.
 function preloadWorkers() {
-  if (!build || !hasTabs || parameters.has("host")) return;
-  // The workers report what is wrong with them.
-  tabraftWorkerProgram(here(`worker_bg.wasm?build=${build}`)).catch(() => {});
-  preload("worker_loader.js", "worker.js");
-}
-
-/// Whether the whole program must be there before it starts. Otherwise, rest.js may have to make a synchronous request.
-/// Meanwhile, Firefox would pass messages to the program, which doesn't expect any. Through a service worker, Chromium would
-/// never end the request. Rooms and simulations need the rest at once.
-function needsAll() {
-  return room || isSimulated || "mozInnerScreenX" in window || navigator.serviceWorker?.controller;
-}
-
-/// Until now, the program calls only what it needs: program.rs
-function announceWhole() {
-  document.documentElement.dataset.whole = "";
-  dispatchEvent(new Event("tabraftwhole"));
-}
-
-/// A request on a connection that a room's Wi-Fi has dropped never ends. The network may only be slow, so each try gets more time.
-function reloadLater() {
-  const patienceMs = history.state?.patienceMs ?? 60_000;
-  return setTimeout(() => {
-    history.replaceState({ patienceMs: 2 * patienceMs }, "");
-    location.reload();
-  }, patienceMs);
+  const file = (name) => here(`${name}?build=${build}`);
+  const preload = (...names) => names.map((name) => request(file(name)).then(follow));
+  // Browsers don't cache a development build.
+  if (!build) return [];
+  if (isSimulated) return preload("simulation_bg.wasm", "simulation_loader.js", "simulation.js");
+  if (!hasTabs || (parameters.has("host") && !isForNode)) return [];
+  return [tabraftWorkerProgram(file("worker_bg.wasm")), ...preload("worker_loader.js", "worker.js")];
 }
 
 async function open() {
-  const reloading = room && reloadLater();
-  // Compile it while its JavaScript is loading.
-  const compiled = compile(here(program.dataset.wasm));
-  const loaded = import(here(program.content));
   const sheets = ["puzzle", "story"];
-  const styles = Promise.all(sheets.map((name) => parameters.has(name) && loadStyles(`${name}.css`)));
-  compiled.then(preloadWorkers, () => {});
-  // The simulation's worker then finds its files in the cache.
-  if (build && isSimulated) preload("simulation_bg.wasm", "simulation_loader.js", "simulation.js");
+  const downloads = Promise.all([
+    compile(here(program.dataset.wasm), showProgress),
+    import(here(program.content)),
+    room && import(here("room/page.js")),
+    Promise.allSettled(preloadWorkers()),
+    scriptsHaveRun,
+    ...sheets.map((name) => parameters.has(name) && loadStyles(`${name}.css`)),
+  ]);
   try {
     // Let the browser open its database storage in the meantime.
     self.indexedDB?.databases?.().catch(() => {});
@@ -114,13 +103,8 @@ async function open() {
   } catch {
     // The program reports problems with the browser's storage and workers.
   }
-  const { default: start, fetchRest, loadRest } = await loaded;
-  await isHeld;
-  const rest = needsAll() && fetchRest?.(compile).catch(() => {});
-  const module = await compiled;
-  await rest;
-  await styles;
-  await scriptsHaveRun;
+  const [module, { default: start }, roomScript] = await downloads;
+  tabraftLoading.arrived();
   // A prerendered page may never be shown, so it must not host nodes or hold locks.
   if (document.prerendering) {
     await new Promise((shown) => document.addEventListener("prerenderingchange", shown, { once: true }));
@@ -131,31 +115,21 @@ async function open() {
       addEventListener("pagehide", release);
     })).catch(() => {});
   }
-  if (room) {
-    const { default: enter } = await import(here("room/page.js"));
-    clearTimeout(reloading);
-    await enter(room);
-  }
-  // Drawing the hidden views would hold up the node.
-  if (!loadRest && !isForNode) announceWhole();
+  if (room) await roomScript.default(room);
   await start({ module_or_path: module });
   const mended = new URLSearchParams(location.search);
   const wasMissed = (name) => mended.has(name) && !parameters.has(name);
   for (const name of sheets.filter(wasMissed)) loadStyles(`${name}.css`);
   if (wasMissed("room")) location.reload();
-  return loadRest;
 }
 
-/// Loads and keeps what the page doesn't need at first.
-async function complete(loadRest) {
+/// Has the browser store the build for offline use, and looks for new versions.
+async function keep() {
+  if (!build || !navigator.serviceWorker) return;
   // The page itself reports what keeps it from opening.
   await window.tabraft?.ready.catch(() => {});
-  // Let the cluster elect a leader and answer the first write. A tab for a node joins a cluster whose past it must show.
-  await new Promise((over) => setTimeout(over, isForNode ? 500 : 2000));
-  await loadRest?.(compile);
-  completed();
-  announceWhole();
-  if (!build || !navigator.serviceWorker) return;
+  // Let the cluster elect a leader and answer the first write.
+  await new Promise((over) => setTimeout(over, 2000));
   if (isSimulated) navigator.serviceWorker.ready.then(({ active }) => active?.postMessage("lessons"));
   const idle = window.requestIdleCallback ?? ((then) => setTimeout(then, 1000));
   // If the server has ended meanwhile, the next visit looks for new versions.
@@ -171,8 +145,7 @@ function refresh() {
 /// The browser didn't let this tab close itself: window.rs
 function showClosed() {
   const line = document.getElementById("loading-text");
-  // loading.js must not report here that the page is slow.
-  line.removeAttribute("id");
+  tabraftLoading.arrived();
   line.textContent = "This tab has left the cluster, so its nodes have crashed. Their disks are kept.";
   const link = Object.assign(document.createElement("a"), { href: location.search.replace(/closed&?/, ""), textContent: "Reopen this tab" });
   link.dataset.testid = "reopen";
@@ -183,9 +156,9 @@ function showClosed() {
 if (/^\?closed(&|$)/.test(location.search)) {
   showClosed();
 } else {
-  open().then((loadRest) => {
+  open().then(() => {
     refresh();
-    complete(loadRest);
+    keep();
   }, (error) => {
     console.error(error);
     tabraftLoading.failed([program.content, program.dataset.wasm], error);

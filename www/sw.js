@@ -39,7 +39,7 @@ addEventListener("message", (event) => {
   if (event.data === "which") event.ports[0]?.postMessage(BUILD);
   if (event.data === "tidy") event.waitUntil(tidy());
   if (event.data === "lessons") event.waitUntil(navigator.locks.request(LOCK, keepLessons));
-  if (event.data === "claim") event.waitUntil(claim());
+  if (event.data === "claim") event.waitUntil(clients.claim());
   if (event.data !== "use") return;
   chosen = true;
   event.waitUntil(skipWaiting());
@@ -344,9 +344,6 @@ async function digestOf(bytes) {
 
 /// The address that pages use, so that the file is already in the browser's cache.
 const asAsked = (name) => (name === "./" || hasHash(name) ? name : `${name}?build=${BUILD}`);
-
-/// Takes over the open pages, unless one of them is still loading. That one then asks for this itself.
-const claim = () => navigator.locks.request("tabraft-loading", { ifAvailable: true }, (lock) => lock && clients.claim());
 
 async function begin() {
   if (chosen) {

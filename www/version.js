@@ -108,7 +108,7 @@ export async function watch(build) {
   const { active } = await container.ready;
   active.postMessage("tidy");
   const kept = await buildOf(active);
-  // A page that was still loading when the service worker became active isn't controlled by it yet.
+  // A page that was opened before the service worker became active isn't controlled by it yet.
   if (kept === build && !container.controller) active.postMessage("claim");
   if (kept !== build && !registration.installing) {
     offer("This browser has stored a different version of tabraft than the one on this page.", use);

@@ -35,13 +35,8 @@ jobs:
 
       - uses: ./.github/actions/browsers
 
-      # The split needs all three browsers, but the page works without it.
       - name: Build the page
-        run: |
-          if ! timeout 30m make build; then
-            echo "::warning::make build failed. Building the page without the split, so it will load more slowly."
-            trunk build --release
-          fi
+        run: make build
 
       - name: Write a key and crash the leader in Chrome
         run: cargo test --test browser -- chromium/open_write_read chromium/crash_leader_worker

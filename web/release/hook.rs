@@ -18,9 +18,6 @@ fn main() -> Result<()> {
     if env::var("TRUNK_PROFILE")? == "release" {
         tabraft_release::name_program(Path::new(&folder))?;
         tabraft_release::number(Path::new(&folder))?;
-        println!(
-            "The page's program is not split yet. `make build` does that next, and so does `cargo run --bin tabraft-release split`."
-        );
     }
     Ok(())
 }

@@ -8,7 +8,7 @@ use anyhow::{Context, Result};
 
 use crate::number::{PAGE, digest};
 
-/// Renames both after a digest of their content.
+/// Renames both after a digest of their content. Also tells the page the size of the wasm module, for its progress bar.
 pub fn name_program(folder: &Path) -> Result<()> {
     let mut page = fs::read_to_string(folder.join(PAGE))?;
     let file_after = |attribute: &str| {
@@ -25,6 +25,8 @@ pub fn name_program(folder: &Path) -> Result<()> {
     let [script, wasm] =
         [&script, &wasm].map(|address| address.rsplit('/').next().unwrap_or(address));
     let hash = digest([fs::read(folder.join(script))?, fs::read(folder.join(wasm))?].concat());
+    let bytes = fs::metadata(folder.join(wasm))?.len();
+    page = page.replace("data-wasm=", &format!("data-bytes=\"{bytes}\" data-wasm="));
     for (old, ending) in [(script, ".js"), (wasm, "_bg.wasm")] {
         let new = format!("app-{}{ending}", &hash[..16]);
         fs::rename(folder.join(old), folder.join(&new))?;
@@ -47,7 +49,8 @@ fn files_with_two_hashes_get_one_name() -> Result<()> {
     fs::write(folder.join("app-1.js"), "a")?;
     fs::write(folder.join("app-2_bg.wasm"), "b")?;
     name_program(folder)?;
-    assert_eq!(fs::read_to_string(folder.join(PAGE))?, page(hash, hash));
+    let expected = page(hash, hash).replace("data-wasm", r#"data-bytes="1" data-wasm"#);
+    assert_eq!(fs::read_to_string(folder.join(PAGE))?, expected);
     assert_eq!(fs::read(folder.join(format!("app-{hash}.js")))?, b"a");
     assert_eq!(fs::read(folder.join(format!("app-{hash}_bg.wasm")))?, b"b");
     Ok(())

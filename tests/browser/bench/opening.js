@@ -1,7 +1,7 @@
 // Runs before the page's own scripts. `window.opening` resolves with the times of the first picture and the first write.
 const picture = new Promise((drawn) => {
   const observer = new MutationObserver(() => {
-    if (!document.querySelector("main")) return;
+    if (!document.querySelector("body > main")) return;
     observer.disconnect();
     requestAnimationFrame(() => setTimeout(() => drawn(performance.now())));
   });

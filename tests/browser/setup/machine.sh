@@ -41,7 +41,6 @@ mock trunk "echo $TRUNK"
 mock wasm-bindgen "echo $WASM_BINDGEN"
 mock wasm-bindgen-test-runner "echo $WASM_BINDGEN"
 mock wasm-opt "echo $WASM_OPT"
-mock wasm-split "echo $WASM_SPLIT"
 mock curl 'cp ~/served/"$(basename "${@: -1}")" "${@: -2:1}" 2>/dev/null'
 mock unzip 'tar -xzf "$2" -C "$4"'
 mock sudo 'echo ran sudo >&2; "$@"'

@@ -95,6 +95,10 @@ fn a_download_needs_the_right_hash() {
     let changed = format!("{prepare}; echo >>trunk; tar -czf served/$archive trunk");
     let run = setup("hash", &changed, "serve");
     assert!(!run.succeeded && !run.installed("trunk") && run.said("doesn't have the hash"));
+
+    let unknown = format!("{prepare}; sed -i /trunk/d web/downloads.sha256");
+    let run = setup("hash", &unknown, "serve");
+    assert!(!run.installed("trunk") && run.said("has no hash for"));
 }
 
 #[test]
@@ -123,9 +127,9 @@ fn a_build_never_uses_sudo() {
 }
 
 #[test]
-fn a_build_gets_a_browser_with_a_driver() {
+fn the_tests_get_a_browser_with_a_driver() {
     for browser in ["true", "mock chromium true"] {
-        let run = setup("driver", &format!("{browser}; serve_chrome true"), "build");
+        let run = setup("driver", &format!("{browser}; serve_chrome true"), "test");
         assert!(run.succeeded && run.installed("chromedriver") && !run.said("sudo"));
     }
 }

@@ -18,20 +18,6 @@ use crate::wait::{CALL_TIMEOUT_MS, SOON, eventually};
 /// How long a page may take on a busy machine to load, compile and resolve `tabraft.ready`.
 const LOADED: Duration = Duration::from_secs(60);
 
-/// Makes the page draw its hidden views, because tests look for them at once. For visitors, they are drawn two seconds
-/// later. They need the rest of the program, which Firefox has already. Other browsers would fetch it with a synchronous
-/// request, and that takes more of the processor.
-const READY: &str = "
-    if (!window.waitsForRest && !document.documentElement.hasAttribute('data-whole')) {
-        if (!('mozInnerScreenX' in window)) {
-            const script = document.querySelector('meta[name=program]').content;
-            const { fetchRest } = await import(new URL(script, document.baseURI));
-            await fetchRest?.((url) => WebAssembly.compileStreaming(fetch(url))).catch(() => {});
-        }
-        dispatchEvent(new Event('tabraftwhole'));
-    }
-    await tabraft.ready";
-
 /// Options for calls that should succeed, however busy the machine is.
 fn patient() -> Value {
     json!({ "timeoutMs": SOON.as_millis() as u64 })
@@ -189,7 +175,9 @@ impl Tab {
         } else {
             ""
         };
-        let ready = self.execute(&format!("{panels}{READY}")).await;
+        let ready = self
+            .execute(&format!("{panels}\nawait tabraft.ready"))
+            .await;
         ready.context("tabraft.ready").map(drop)
     }
 

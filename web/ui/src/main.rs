@@ -57,8 +57,6 @@ fn mount(cluster: Cluster) {
     if target.is_ok() && cluster.page.settings().view == View::None {
         if let Some(text) = document().get_element_by_id("loading-text") {
             text.set_text_content(Some(PLAIN));
-            // The page did start, so `loading.js` must not report here that it didn't.
-            text.remove_attribute("id").ok();
         }
         return;
     }

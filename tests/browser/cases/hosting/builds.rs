@@ -6,7 +6,16 @@ use std::path::{Path, PathBuf};
 use anyhow::Result;
 use tabraft_browser_tests::build::{between, copy, numberless};
 use tabraft_browser_tests::case::{dist, workspace};
+use tabraft_browser_tests::runner::Missing;
 use tabraft_browser_tests::server::{COLLECTOR, MOUNT, with_collector};
+
+/// Only a release build knows the size of its wasm module, and downloads its workers' files in advance.
+pub fn needs_release() -> Result<()> {
+    if fs::read_to_string(dist().join("index.html"))?.contains("data-bytes") {
+        return Ok(());
+    }
+    Err(Missing("this is no release build: run `make build`".into()).into())
+}
 
 pub struct Build {
     pub folder: PathBuf,
@@ -39,12 +48,11 @@ impl Build {
         let page = fs::read_to_string(folder.join("index.html"))?;
         let program = between(&page, "content=\"./app-", ".js\"")?;
         let renamed = format!("{program}{edition}");
-        for end in [".js", "_bg.wasm", "_rest.wasm"] {
-            let from = folder.join(format!("app-{program}{end}"));
-            // `make build` may not have split the program.
-            if from.exists() {
-                fs::rename(from, folder.join(format!("app-{renamed}{end}")))?;
-            }
+        for end in [".js", "_bg.wasm"] {
+            fs::rename(
+                folder.join(format!("app-{program}{end}")),
+                folder.join(format!("app-{renamed}{end}")),
+            )?;
         }
         fs::write(
             folder.join("index.html"),

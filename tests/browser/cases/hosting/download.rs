@@ -7,10 +7,10 @@ use tabraft_browser_tests::case::dist;
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::Missing;
 
-use super::split::{REST, needs_split};
+use super::builds::needs_release;
 
 /// The limit for the sum of the files, each compressed with brotli at its best quality. A commit that raises this must say why.
-const BUDGET_BYTES: u64 = 1_260_000;
+const BUDGET_BYTES: u64 = 2_310_000;
 
 /// Prints the sum of the files' compressed sizes. Node.js has brotli built in, so the tests need not compile one.
 const COMPRESSED_SIZE: &str = "
@@ -24,15 +24,10 @@ const COMPRESSED_SIZE: &str = "
 
 /// The files that a first visit needs until its first write is acknowledged stay within their budget.
 pub async fn first_download_is_within_budget(case: &Case) -> Result<()> {
-    needs_split()?;
+    needs_release()?;
     let tab = case.open("main", "&nodes=3").await?;
     tab.put("first", "1").await?;
-    // The page may have gone on to its second wasm file, and to what it loads after that. A test's page builds all
-    // its panels, so it may even request that file before a worker has requested its own.
-    let served = case.server.served();
-    let before_rest = served.iter().take_while(|name| !name.ends_with(REST));
-    let of_worker = served.iter().filter(|name| name.starts_with("worker"));
-    let files: BTreeSet<&String> = before_rest.chain(of_worker).collect();
+    let files = BTreeSet::from_iter(case.server.served());
     let wasm_files = files.iter().filter(|name| name.ends_with(".wasm"));
     ensure!(
         wasm_files.count() == 2,

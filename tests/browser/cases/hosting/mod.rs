@@ -2,12 +2,12 @@
 
 pub mod builds;
 pub mod download;
+pub mod loading;
 pub mod service_worker;
-pub mod split;
 pub mod static_hosts;
 
 use tabraft_browser_tests::entry;
-use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, WITHOUT_FIREFOX};
+use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry};
 
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, service_worker::new_version),
@@ -17,17 +17,10 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, service_worker::development_is_fresh),
     entry!(CHROMIUM of BOTH, service_worker::worker_missing),
     entry!(CHROMIUM of ALL, service_worker::rebuilt_under_an_open_page),
-    // Only a release build is split.
     entry!(CHROMIUM, download::first_download_is_within_budget).quick(),
-    entry!(WITHOUT_FIREFOX, split::program_in_parts).quick(),
-    entry!(WITHOUT_FIREFOX, split::undisturbed_loading),
-    entry!(CHROMIUM, split::views_before_the_rest),
+    entry!(CHROMIUM, loading::text_and_progress_come_first).quick(),
+    entry!(CHROMIUM of ALL, loading::stalled_download).waiting(),
     entry!(CHROMIUM, service_worker::installable),
-    // A busy machine makes the page call functions that a first visit doesn't need.
-    entry!(CHROMIUM, split::first_write_without_the_rest)
-        .quick()
-        .alone(),
-    entry!(CHROMIUM, split::first_window_without_the_rest).alone(),
     entry!(CHROMIUM of BOTH, static_hosts::another_project_at_the_address).waiting(),
     entry!(BOTH, static_hosts::causes_of_no_start).waiting(),
     entry!(CHROMIUM, static_hosts::hosts_that_change_files),

@@ -17,7 +17,6 @@ use crate::state::navigation::Navigation;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_control;
-use crate::widgets::program::Later;
 use client::page::{address, clusters, stored_settings};
 use model::Change;
 use model::settings::Durability;
@@ -83,9 +82,7 @@ pub fn Clusters(
                 aria-label="Cluster"
                 hidden=move || !is_open.get()
             >
-                <Later or=is_open>
-                    <ClusterActions client shown controls guide actions is_open />
-                </Later>
+                <ClusterActions client shown controls guide actions is_open />
             </div>
         </div>
     }

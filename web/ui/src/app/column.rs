@@ -15,12 +15,9 @@ use crate::experiments::results::ResultList;
 use crate::lessons::guide::Guide;
 use crate::lessons::narrator::Narrator;
 use crate::lessons::puzzle::PuzzlePanel;
-use crate::state::replay::Replay;
 use crate::state::shown::entry::EntrySelection;
 use crate::state::shown::keys::KeySource;
 use crate::state::shown::marked::Marked;
-use crate::widgets::program;
-use crate::widgets::program::Later;
 
 #[component]
 pub fn Column(
@@ -44,8 +41,6 @@ pub fn Column(
         ..
     } = app;
     let (capabilities, virtual_time, ledger) = (shown.capabilities, live.virtual_time, live.ledger);
-    let replay = Replay::get();
-    let draws_all = program::whole();
     let list = KeyList::default();
     // Whether the visitor has begun to use the cluster.
     let has_begun = Memo::new(move |had| {
@@ -63,9 +58,7 @@ pub fn Column(
                 .then(|| {
                     view! {
                         <Guide guide client controls player virtual_time summary marked measuring>
-                            <Later or=move || replay.is_on()>
-                                <Narrator shown guide />
-                            </Later>
+                            <Narrator shown guide />
                         </Guide>
                     }
                 })}
@@ -73,9 +66,7 @@ pub fn Column(
                 .then(|| {
                     view! {
                         <aside class="guide only-results" aria-label="Results">
-                            <Later>
-                                <ResultList results=controls.results player measuring />
-                            </Later>
+                            <ResultList results=controls.results player measuring />
                             <p class="hint">"Elections, members that stop answering, and writes without an answer will be listed here."</p>
                         </aside>
                     }
@@ -97,7 +88,7 @@ pub fn Column(
                 <RecentKeys shown source=keys list />
                 <Verdict shown verdict=reports.verdict ledger />
             </div>
-            <Show when=move || draws_all.get() && !shown.is_puzzle || selection.index().is_some()>
+            <Show when=move || !shown.is_puzzle || selection.index().is_some()>
                 <Entry shown selection />
             </Show>
         </div>

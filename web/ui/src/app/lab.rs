@@ -24,8 +24,6 @@ use crate::state::shown::keys::KeySource;
 use crate::state::shown::marked::Marked;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::highlight::mark_node;
-use crate::widgets::program;
-use crate::widgets::program::Later;
 use view_model::navigation::panel::Panel;
 
 #[component]
@@ -58,7 +56,6 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
     // The paper's rules enlarge the map. It stays large, so that nothing moves while people compare the rules.
     let is_for_projector = Memo::new(move |was| was == Some(&true) || shown.is_paper.get());
     let navigation = Navigation::get();
-    let draws_all = program::whole();
     let is_strip = Memo::new(move |_| {
         navigation.inspected_node().is_some()
             || navigation.panel() == Some(Panel::Measure)
@@ -77,11 +74,7 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
             class:panel-below=move || navigation.panel().is_some_and(Panel::is_below_map)
             class:measure-open=move || navigation.panel() == Some(Panel::Measure)
             class:inside-open=move || navigation.inspected_node().is_some()
-            on:pointerover=move |event| {
-                if program::is_whole() {
-                    mark_node(&event);
-                }
-            }
+            on:pointerover=|event| mark_node(&event)
         >
             <Map shown controls details marked is_strip request=requests.shown action=below_map />
             <Inside client shown controls guide_step=guide.step />
@@ -97,15 +90,13 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
                         </Logs>
                     }
                 })}
-            <Later or=move || capabilities.time || shown.viewing.get() || details.get()>
-                <Diagram player client selection details is_open=diagram.is_open />
-            </Later>
+            <Diagram player client selection details is_open=diagram.is_open />
             <Endurance client board=live.endurance lesson=guide.experiment />
             <Column app marked keys selection measuring diagram />
             <TimeBar player client virtual_time time summary>
                 {capabilities.disks.then(|| view! { <StopTime controls /> })}
             </TimeBar>
-            <Show when=move || draws_all.get() && !shown.is_puzzle>
+            <Show when=move || !shown.is_puzzle>
                 <Panels app keys measuring time />
             </Show>
         </main>

@@ -28,11 +28,8 @@ use crate::panels::files::open::open_dropped;
 use crate::panels::files::reset::ResetScreen;
 use crate::panels::room::RoomBar;
 use crate::state::live::Client;
-use crate::state::navigation::Navigation;
 use crate::state::shown;
 use crate::widgets::action::ActionStatus;
-use crate::widgets::program;
-use crate::widgets::program::Later;
 use wasm_bindgen_futures::spawn_local;
 
 #[component]
@@ -60,9 +57,7 @@ pub fn App(client: Client) -> impl IntoView {
         <Show when=move || has_cluster_page.get()>
             <ClusterPage app />
         </Show>
-        <Later or=move || reports.reset.read().is_some()>
-            <ResetScreen reset=reports.reset />
-        </Later>
+        <ResetScreen reset=reports.reset />
     }
 }
 
@@ -82,24 +77,15 @@ fn ClusterPage(app: AppState) -> impl IntoView {
         ..
     } = app;
     let (cluster, capabilities) = (client.cluster(), client.capabilities());
-    // Whether hidden views are drawn, too. Their code is in the part of the program that is loaded
-    // later.
-    let draws_all = program::whole();
     pointer::follow(live.status);
     open_dropped(client);
     let linked = cluster.page.settings().open;
     if !linked.is_empty() {
         spawn_local(player.open_linked(linked));
     }
-    let shortcuts = Shortcuts::new(shown, draws_all);
-    let navigation = Navigation::get();
-    Effect::new(move |_| {
-        if room.is_some() || navigation.panel().is_some() {
-            draws_all.set(true);
-        }
-    });
+    let shortcuts = Shortcuts::new(shown);
+    shown::heartbeats::sample(client, shown);
     let below_map = ActionStatus::passing().until_any_action();
-    let all = move || draws_all.get() && !shown.is_puzzle;
     view! {
         <Show when=move || !shown.is_puzzle fallback=PuzzleBar>
             <Bar
@@ -118,11 +104,8 @@ fn ClusterPage(app: AppState) -> impl IntoView {
         {room.map(|room| view! { <RoomBar shown room /> })}
         <WindowBar controls />
         <RunBar player />
-        <Later>{untrack(|| shown::heartbeats::sample(client, shown))}</Later>
         <Lab app below_map />
         {(capabilities.control && !shown.is_puzzle).then(|| view! { <Learn guide client shown /> })}
-        <Show when=all>
-            <ShortcutsDialog shortcuts />
-        </Show>
+        {(!shown.is_puzzle).then(|| view! { <ShortcutsDialog shortcuts /> })}
     }
 }

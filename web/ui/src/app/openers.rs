@@ -6,7 +6,6 @@ use crate::state::live::VirtualTime;
 use crate::state::navigation::Navigation;
 use crate::state::replay::Replay;
 use crate::state::shown::Shown;
-use crate::widgets::program;
 use crate::widgets::signal::set_if_changed;
 use crate::widgets::size::is_phone;
 use browser::web_storage;
@@ -92,7 +91,6 @@ impl DiagramSwitch {
     }
 
     fn toggle(self) {
-        program::whole().set(true);
         self.set(if self.is_open.get_untracked() {
             State::Closed
         } else {

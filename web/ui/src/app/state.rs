@@ -16,7 +16,7 @@ use crate::state::shown::Shown;
 use crate::state::shown::player::Player;
 use crate::state::unanswered::UnansweredWrites;
 use crate::widgets::action::{Situation, Viewing};
-use crate::widgets::{focus, program};
+use crate::widgets::focus;
 use client::kinds::room::server::Room;
 use view_model::summary::Summary;
 
@@ -47,7 +47,7 @@ impl AppState {
         let guide = GuideState::default();
         guide.experiment.set(cluster.page.settings().experiment);
         updates::subscribe(cluster, live, reports, move || player.forget_past());
-        let is_informed = live::recent::share(client, live, program::whole());
+        let is_informed = live::recent::share(client, live);
         provide_context(Viewing {
             is_saved_run: shown.viewing,
             is_past: Memo::new(move |_| shown.is_past()),

@@ -8,7 +8,6 @@ use leptos::task::spawn_local;
 
 use crate::state::live::{Client, Live};
 use crate::state::unanswered::UnansweredWrites;
-use crate::widgets::program;
 use browser::clock::cluster_ms;
 use client::Cluster;
 use model::settings::activity::{Activity, ActivityId, Kind};
@@ -73,14 +72,10 @@ impl Results {
                 me.send_at(write.at_ms, Input::Write(write));
             }
         });
-        // The code that makes rows comes with the second wasm file. The inputs wait in the machine until then.
-        let is_whole = program::whole();
         Effect::new(move |_| {
             live.recorded.track();
             me.has_input.track();
-            if is_whole.get() {
-                me.update();
-            }
+            me.update();
         });
         me
     }

@@ -4,6 +4,7 @@ use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::{FutureExt, LocalBoxFuture, TryFutureExt};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
@@ -11,6 +12,9 @@ use super::linked_text::linked;
 use super::visible_text;
 use model::{ApiError, Code};
 use view_model::write_result::Call;
+
+/// Actions are boxed, so that the download has the code that runs them once, and not once for each button.
+type Action = LocalBoxFuture<'static, Result<Said, ApiError>>;
 
 /// The result of an action as a sentence, with an optional link.
 #[derive(Clone)]
@@ -167,14 +171,21 @@ impl ActionStatus {
 
     /// Runs an action, unless a saved run is shown. It acts on the present, so the page returns
     /// there. `action` resolves to the sentence that says what it did.
-    pub fn run<S: Into<Said>>(self, action: impl Future<Output = Result<S, ApiError>> + 'static) {
+    pub fn run<S: Into<Said> + 'static>(
+        self,
+        action: impl Future<Output = Result<S, ApiError>> + 'static,
+    ) {
+        self.run_live(action.map_ok(S::into).boxed_local());
+    }
+
+    fn run_live(self, action: Action) {
         if self.may_act() {
             if let Some(viewing) = self.viewing {
                 viewing.show_present.run(());
                 viewing.acted.notify();
             }
             self.run_anyway(async move {
-                let said: Said = action.await?.into();
+                let said = action.await?;
                 Ok(if self.passing && self.is_past() {
                     String::new().into()
                 } else {
@@ -212,16 +223,20 @@ impl ActionStatus {
     }
 
     /// Runs an action that doesn't change the cluster, even while a saved run is shown.
-    pub fn run_anyway<S: Into<Said>>(
+    pub fn run_anyway<S: Into<Said> + 'static>(
         self,
         action: impl Future<Output = Result<S, ApiError>> + 'static,
     ) {
+        self.run_boxed(action.map_ok(S::into).boxed_local());
+    }
+
+    fn run_boxed(self, action: Action) {
         let mine = self.next();
         self.since_ms.try_set_value(browser::clock::cluster_ms());
         self.tell(mine, Outcome::Waiting(String::new()));
         spawn_local(async move {
             let outcome = match action.await {
-                Ok(said) => Outcome::Done(said.into()),
+                Ok(said) => Outcome::Done(said),
                 Err(error) => Outcome::Failed(error),
             };
             if self.taken.try_get_value() == mine {

@@ -21,7 +21,6 @@ pub mod linked_text;
 pub mod look;
 pub mod pinch;
 pub mod preference;
-pub mod program;
 pub mod progress;
 pub mod reveal;
 pub mod save;

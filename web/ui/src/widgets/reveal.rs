@@ -62,7 +62,6 @@ pub fn all_panels() -> RwSignal<bool> {
 
 /// The same as [`go_to`] for an element of a panel that may not be built yet.
 pub fn go_to_later(selector: String) {
-    super::program::whole().set(true);
     all_panels().set(true);
     request_animation_frame(move || _ = go_to(&selector));
 }

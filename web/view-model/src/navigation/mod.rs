@@ -43,8 +43,6 @@ pub enum Input {
     },
     /// A simulation has gone to another moment. What was recorded may no longer have happened.
     Jumped,
-    /// The second wasm file has loaded. It has the code that makes and draws replays.
-    ProgramLoaded,
     TimerExpired(Timer),
     Replay(ReplayInput),
 }
@@ -75,7 +73,6 @@ pub struct Navigation {
     replays: Replays,
     /// The facts at the last input. Comparing them with the new ones tells what has happened.
     facts: Facts,
-    is_program_loaded: bool,
     last_timer: Timer,
     commands: Vec<Command>,
 }
@@ -98,7 +95,6 @@ impl Navigation {
                 self.replays.withdraw_offer();
                 self.replays.failover = None;
             }
-            Input::ProgramLoaded => self.is_program_loaded = true,
             Input::TimerExpired(timer) => self.on_timer(timer, page),
             Input::Replay(input) => self.on_replay_input(input, page),
         }

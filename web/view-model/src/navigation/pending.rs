@@ -43,10 +43,6 @@ impl Navigation {
 
     /// Offers the replays that have nothing left to wait for.
     pub(super) fn advance_pending(&mut self, page: &dyn Page) {
-        // The second wasm file makes the scenes. Calling its code earlier would block the page.
-        if !self.is_program_loaded {
-            return;
-        }
         let PendingReplays { election, write } = &mut self.replays.pending;
         let due = [election, write].map(|slot| slot.take_if(|pending| pending.timer.is_none()));
         for pending in due.into_iter().flatten() {

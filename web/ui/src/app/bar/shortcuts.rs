@@ -137,19 +137,16 @@ pub struct Shortcuts {
     dialog: NodeRef<html::Dialog>,
     on: RwSignal<bool>,
     navigation: Navigation,
-    /// Whether hidden views are drawn, too.
-    draws_all: RwSignal<bool>,
     all_panels: RwSignal<bool>,
 }
 
 impl Shortcuts {
     /// Listens for keys for the lifetime of the page.
-    pub fn new(shown: Shown, draws_all: RwSignal<bool>) -> Self {
+    pub fn new(shown: Shown) -> Self {
         let shortcuts = Self {
             dialog: NodeRef::new(),
             on: RwSignal::new(true),
             navigation: Navigation::get(),
-            draws_all,
             all_panels: all_panels(),
         };
         window_event_listener(ev::keydown, move |event| shortcuts.on_key(shown, &event));
@@ -202,10 +199,9 @@ impl Shortcuts {
             Some((.., target)) => focus_target(shown, self.navigation, target),
             None => self.show(),
         };
-        if self.draws_all.get_untracked() && self.all_panels.get_untracked() {
+        if self.all_panels.get_untracked() {
             return go();
         }
-        self.draws_all.set(true);
         self.all_panels.set(true);
         request_animation_frame(go);
     }
@@ -250,10 +246,7 @@ pub fn ShortcutsButton(shortcuts: Shortcuts) -> impl IntoView {
             data-testid="list-keys"
             title="Lists the keyboard shortcuts"
             aria-haspopup="dialog"
-            on:click=move |_| {
-                shortcuts.draws_all.set(true);
-                request_animation_frame(move || shortcuts.show());
-            }
+            on:click=move |_| shortcuts.show()
         >
             "Keyboard"
         </button>

@@ -31,7 +31,6 @@ use crate::state::shown::Shown;
 use crate::state::shown::entry::EntrySelection;
 use crate::state::shown::marked::Marked;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use crate::widgets::program::Later;
 use crate::widgets::size::{scale, size_of};
 use crate::widgets::visibility::in_sight;
 use view_model::logs::window::Window;
@@ -136,11 +135,9 @@ pub fn Logs(
                 </p>
                 <Tally shown />
                 <ActionMessage action hook="logs-told" />
-                <Later>
-                    <p class="hint" data-testid="logs-note" hidden=move || !shown.is_sampled()>
-                        "Under load, the rows show different moments"
-                    </p>
-                </Later>
+                <p class="hint" data-testid="logs-note" hidden=move || !shown.is_sampled()>
+                    "Under load, the rows show different moments"
+                </p>
                 <div class="choosers" id=LOGS_DETAILS hidden=move || !details.get()>
                     <p class="legend">
                         <span title="The node has applied its log up to here">
@@ -159,9 +156,7 @@ pub fn Logs(
                             {ends}
                         </span>
                     </p>
-                    <Later or=details>
-                        <Choosers shown scroll selection action />
-                    </Later>
+                    <Choosers shown scroll selection action />
                 </div>
                 {children()}
             </div>
@@ -182,9 +177,7 @@ pub fn Logs(
                         </For>
                     </ol>
                     <div class="outline">{outline}</div>
-                    <Later>
-                        <Cursor shown scroll selection />
-                    </Later>
+                    <Cursor shown scroll selection />
                 </div>
                 <Overview scroll />
             </div>

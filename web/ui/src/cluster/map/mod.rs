@@ -41,14 +41,12 @@ use crate::cluster::controls::Controls;
 use crate::cluster::controls::link_buttons::{Heal, LinkButtons};
 use crate::cluster::controls::windows::{OpenWindows, ShowNode};
 use crate::cluster::details::MAP_DETAILS;
-use crate::state::navigation::Navigation;
 use crate::state::replay::Replay;
 use crate::state::shown::Shown;
 use crate::state::shown::marked::Marked;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus;
 use crate::widgets::input::is_touch_screen;
-use crate::widgets::program::Later;
 use crate::widgets::save::Picture;
 use crate::widgets::size::size_of;
 use crate::widgets::styled::Styled;
@@ -73,7 +71,6 @@ pub fn Map(
     /// The line below the map.
     action: ActionStatus,
 ) -> impl IntoView {
-    let navigation = Navigation::get();
     controls.report_revivals(action);
     let sides = Memo::new(move |_| shown.faults(|faults| sides(&shown.members.get(), faults)));
     let dropped = drag::Dropped::default();
@@ -163,39 +160,23 @@ pub fn Map(
                     .then(|| {
                         view! {
                             <div hidden=move || shown.viewing.get() || shown.is_puzzle>
-                                <Later>
-                                    <LinkButtons controls links=ring.read_value().links() action />
-                                </Later>
+                                <LinkButtons controls links=ring.read_value().links() action />
                             </div>
                         }
                     })}
                 {shown.has_inside().then(|| view! { <NodeButtons shown controls ring action dropped /> })}
                 {shown
                     .is_puzzle
-                    .then(|| {
-                        view! {
-                            <Later or=true>
-                                <Moves shown controls ring />
-                            </Later>
-                        }
-                    })}
+                    .then(|| view! { <Moves shown controls ring /> })}
                 {has_links
                     .then(|| {
                         view! {
-                            <Later or=move || shown.is_past()>
-                                <Messages shown ring follows />
-                                <Heartbeats shown ring />
-                            </Later>
+                            <Messages shown ring follows />
+                            <Heartbeats shown ring />
                         }
                     })}
                 {(shown.capabilities.time && has_links && !shown.is_puzzle)
-                    .then(|| {
-                        view! {
-                            <Later or=true>
-                                <InFlight shown ring />
-                            </Later>
-                        }
-                    })}
+                    .then(|| view! { <InFlight shown ring /> })}
             </div>
         })
     };
@@ -243,9 +224,7 @@ pub fn Map(
                             <ShowNode controls action />
                             <OpenWindows controls action hook="map-side-by-side" />
                             <div id=MAP_DETAILS hidden=move || !details.get()>
-                                <Later or=details>
-                                    <SavePicture shown action />
-                                </Later>
+                                <SavePicture shown action />
                             </div>
                         </div>
                         <div class="caption">
@@ -258,9 +237,7 @@ pub fn Map(
                             </p>
                             <ActionMessage action hook="map-told" />
                         </div>
-                        <Later or=move || navigation.menu().is_some()>
-                            <MapMenu shown controls marked redrawn below=action />
-                        </Later>
+                        <MapMenu shown controls marked redrawn below=action />
                     }
                 })}
         </section>

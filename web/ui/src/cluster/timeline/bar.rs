@@ -14,7 +14,6 @@ use crate::state::live::{Client, VirtualTime};
 use crate::state::replay::Replay;
 use crate::state::shown::player::Player;
 use crate::widgets::focus::focus_first;
-use crate::widgets::program::Later;
 use crate::widgets::time::time_of_day;
 use browser::clock;
 use view_model::navigation::replays::ReplayInput;
@@ -113,7 +112,7 @@ let is_crowded = ends.iter().filter(|other| (other.left - it.left).abs() < CROSS
                     "Who led when"
                     <span>". Drag to look back."</span>
                 </span>
-                <Later or=is_past>{leaders}{ends}<Scrub player picture summary /></Later>
+                {leaders}{ends}<Scrub player picture summary />
             </div>
             <p data-testid="past-moment" title=moment>
                 {moment}

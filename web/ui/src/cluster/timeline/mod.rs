@@ -24,7 +24,6 @@ use self::charts::{Bands, Charts, Times, WriteDots};
 use self::scrub::Pointer;
 use crate::state::live::Live;
 use crate::state::shown::player::Player;
-use crate::widgets::program;
 use crate::widgets::signal::set_if_changed;
 use crate::widgets::time::time_of_day;
 use crate::widgets::visibility::in_sight;
@@ -59,11 +58,7 @@ impl View {
         );
         // A run that is over looks the same at each of its moments.
         let drawn = StoredValue::new(None::<Zoom>);
-        let is_shown = program::whole();
         let draw = move || {
-            if !is_shown.get_untracked() && untrack(|| !player.shown.is_past()) {
-                return;
-            }
             let whole = player
                 .shown
                 .foreign
@@ -104,7 +99,6 @@ impl View {
             live.faults.track();
             live.events.track();
             live.pace.track();
-            is_shown.track();
             live.virtual_time.with(|_| ());
             has_news.set_value(true);
         });

@@ -8,7 +8,6 @@ use super::last_request::RequestResult;
 use crate::state::shown::Shown;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::focus::focus_where_it_is;
-use crate::widgets::program::Later;
 use crate::widgets::visible_text;
 use model::{NodeStatus, Status};
 use view_model::navigation::replays::ReplayInput;
@@ -74,9 +73,7 @@ pub fn Answer(
                     "The result of your last request comes after the moment that is shown."
                 </p>
                 <RequestResult last />
-                <Later>
-                    <Retry shown action />
-                </Later>
+                <Retry shown action />
                 <button
                     class="link again"
                     type="button"

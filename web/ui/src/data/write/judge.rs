@@ -6,7 +6,6 @@ use tabraft::check::journal::Standing;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use crate::widgets::program::Later;
 use crate::widgets::save;
 use model::experiments::ledger::Ledger;
 use view_model::linearizability::{self, coverage, exclusions};
@@ -31,12 +30,10 @@ pub fn Verdict(
             <summary data-testid="verdict-summary">
                 <span aria-live="polite">{move || isolated(&verdict.with(linearizability::verdict))}</span>
             </summary>
-            <Later>
-                <p>
-                    {move || verdict.with(coverage)} " "
-                    <span data-testid="unchecked">{move || exclusions(&verdict.read(), ledger.read().saved > 0)}</span>
-                </p>
-            </Later>
+            <p>
+                {move || verdict.with(coverage)} " "
+                <span data-testid="unchecked">{move || exclusions(&verdict.read(), ledger.read().saved > 0)}</span>
+            </p>
         </details>
     }
 }

@@ -33,7 +33,6 @@ use crate::state::replay::Replay;
 use crate::state::shown::Shown;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::focus::focus_where_it_is;
-use crate::widgets::program::Later;
 use model::label;
 use model::{Consistency, NodeStatus};
 use view_model::navigation::control::Control;
@@ -198,20 +197,18 @@ pub fn Write(
                 </div>
                 <Answer form shown show_steps place=answer keeps_height=list.is_in_use />
                 <div id="write-panel" hidden=move || !more.get()>
-                    <Later or=more>
-                        <div class="choosers">
-                            <button
-                                type="button"
-                                data-testid="delete"
-                                aria-disabled=move || action.disabled()
-                                on:click=move |_| form.delete_typed()
-                            >
-                                "Delete"
-                            </button>
-                            <ReplicaChooser controls choice of="write" />
-                        </div>
-                        <CompareAndSwap form />
-                    </Later>
+                    <div class="choosers">
+                        <button
+                            type="button"
+                            data-testid="delete"
+                            aria-disabled=move || action.disabled()
+                            on:click=move |_| form.delete_typed()
+                        >
+                            "Delete"
+                        </button>
+                        <ReplicaChooser controls choice of="write" />
+                    </div>
+                    <CompareAndSwap form />
                 </div>
             </form>
         </section>

@@ -11,7 +11,6 @@ use leptos::task::spawn_local;
 use serde::de::DeserializeOwned;
 
 use self::catalog::{Catalog, Lesson};
-use crate::widgets::program;
 use browser::web_storage;
 use client::experiments;
 use client::page::{files, home, linked_file};
@@ -87,14 +86,8 @@ impl Place {
         let course = RwSignal::new(Course::default());
         // Learn says why it doesn't load.
         spawn_local(async move { _ = course.try_set(load().await.unwrap_or_default()) });
-        // Only the next lesson needs the catalog. Waiting keeps its parsers out of the first download.
         let catalog = Catalog::default();
-        let is_whole = program::whole();
-        Effect::new(move |_| {
-            if is_whole.get() {
-                catalog.load();
-            }
-        });
+        catalog.load();
         let changed =
             window_event_listener_untyped(experiments::CHANGED, move |_| catalog.progress.notify());
         on_cleanup(move || changed.remove());

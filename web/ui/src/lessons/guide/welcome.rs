@@ -16,7 +16,6 @@ use crate::state::navigation::Navigation;
 use crate::state::shown::marked::Marked;
 use crate::state::shown::player::Player;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use crate::widgets::program::Later;
 use client::page::reload::is_reload;
 use model::recording::refusal;
 use model::settings::Settings;
@@ -148,9 +147,7 @@ pub fn Welcome(
                         "Raft course"
                     </a>
                 </div>
-                <Later>
-                    <ResultList results=controls.results player measuring />
-                </Later>
+                <ResultList results=controls.results player measuring />
                 <p class="intro advice" class:hint=has_question hidden=move || advice().is_empty()>
                     {advice}
                 </p>
@@ -162,9 +159,7 @@ pub fn Welcome(
                     <p class="hint" data-testid="hint">
                         {hint}
                     </p>
-                    <Later>
-                        <Refusals marked />
-                    </Later>
+                    <Refusals marked />
                 </div>
             </div>
             <Show when=move || (is_exercise() || shown.capabilities.time) && !shown.viewing.get()>

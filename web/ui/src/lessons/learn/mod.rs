@@ -17,7 +17,6 @@ use crate::lessons::guide::leave::follow_lesson;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::focus::focus_first;
-use crate::widgets::program::Later;
 use model::label;
 
 use client::page::{address, files};
@@ -52,15 +51,6 @@ pub fn LearnButton(guide: GuideState) -> impl IntoView {
 #[component]
 pub fn Learn(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
     guide.lists.set(before_fragment().is_some());
-    view! {
-        <Later or=guide.lists>
-            <Dialog guide client shown />
-        </Later>
-    }
-}
-
-#[component]
-fn Dialog(guide: GuideState, client: Client, shown: Shown) -> impl IntoView {
     let (is_open, catalog) = (guide.lists, Catalog::default());
     let dialog = NodeRef::<html::Dialog>::new();
     let was_opened = Memo::new(move |was| was == Some(&true) || is_open.get());

@@ -14,27 +14,21 @@ use view_model::run::recent;
 /// How long the other tabs take to answer, in milliseconds.
 const ANSWERS_MS: u32 = 500;
 
-/// Begins when the page's whole program is there, so that the first picture doesn't wait for it.
 /// The devices of a room don't take part, because each would send its record to all that join.
 ///
 /// Returns whether the nodes and the other tabs have had time to say what they know.
-pub fn share(client: Client, live: Live, is_whole: RwSignal<bool>) -> RwSignal<bool> {
+pub fn share(client: Client, live: Live) -> RwSignal<bool> {
     let is_informed = RwSignal::new(false);
-    Effect::new(move |has_begun: Option<bool>| {
-        if has_begun != Some(true) && is_whole.get() && client.capabilities().disks {
-            // The diagram appears now, with points that the other views haven't shown yet.
-            live.redraw();
-            spawn_local(async move {
-                if let Ok(control) = client.cluster().control() {
-                    // If the page can't join the cluster, it says so itself.
-                    let has_joined = control.share_record(live).await.is_ok();
-                    TimeoutFuture::new(ANSWERS_MS).await;
-                    is_informed.set(has_joined);
-                }
-            });
-        }
-        is_whole.get()
-    });
+    if client.capabilities().disks {
+        spawn_local(async move {
+            if let Ok(control) = client.cluster().control() {
+                // If the page can't join the cluster, it says so itself.
+                let has_joined = control.share_record(live).await.is_ok();
+                TimeoutFuture::new(ANSWERS_MS).await;
+                is_informed.set(has_joined);
+            }
+        });
+    }
     is_informed
 }
 

@@ -17,7 +17,6 @@ use self::origin::Origin;
 use crate::state::live::{Client, Live};
 use crate::state::shown::player::Player;
 use crate::widgets::focus::{focus_control, focus_still, is_lost};
-use crate::widgets::program;
 use crate::widgets::signal::set_if_changed;
 use view_model::navigation::control::Control;
 use view_model::navigation::open::{Layer, Menu};
@@ -83,7 +82,6 @@ impl Navigation {
             live.jumped.track();
             navigation.send(Input::Jumped);
         });
-        program::when_whole(move || navigation.send(Input::ProgramLoaded));
         navigation.listen_for_escape();
         navigation.listen_for_clicks_beside_menu();
         navigation

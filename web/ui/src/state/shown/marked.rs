@@ -4,7 +4,6 @@ use leptos::prelude::*;
 use tabraft::node::Refused;
 
 use super::Shown;
-use crate::widgets::program;
 
 #[derive(Clone, Copy)]
 pub struct Marked {
@@ -18,9 +17,8 @@ pub struct Marked {
 
 impl Marked {
     pub fn new(shown: Shown) -> Self {
-        let is_whole = program::whole();
         let standing = Memo::new(move |_| {
-            if is_whole.get() && shown.is_visible.get() {
+            if shown.is_visible.get() {
                 shown.refusals()
             } else {
                 Vec::new()

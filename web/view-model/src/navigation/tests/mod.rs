@@ -65,19 +65,13 @@ struct Tab {
 }
 
 impl Tab {
-    /// Three nodes run in term 1, and the second wasm file hasn't loaded.
-    fn loading() -> Self {
+    /// Three nodes run in term 1.
+    fn loaded() -> Self {
         let mut tab = Self::default();
         tab.change(|page| {
             page.facts.running_nodes = 3;
             page.term = 1;
         });
-        tab
-    }
-
-    fn loaded() -> Self {
-        let mut tab = Self::loading();
-        tab.send(Input::ProgramLoaded);
         tab
     }
 

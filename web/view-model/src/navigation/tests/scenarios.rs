@@ -107,16 +107,6 @@ fn a_failover_is_summed_up_until_the_next_election() {
 }
 
 #[test]
-fn a_replay_is_offered_only_once_the_program_has_loaded() {
-    let mut tab = Tab::loading();
-    tab.fail_over();
-    tab.wait(5_000);
-    assert_eq!(tab.offered(), None);
-    tab.send(Input::ProgramLoaded);
-    assert_eq!((tab.offered(), tab.scene()), (Some(Topic::Election), None));
-}
-
-#[test]
 fn a_later_write_withdraws_the_replay_of_an_earlier_one() {
     for (request, offered) in [
         (ReplayInput::ReadBegan, Some(Topic::Write)),

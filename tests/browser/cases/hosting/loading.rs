@@ -1,0 +1,93 @@
+//! What a visitor sees while the page's wasm module is being downloaded.
+
+use std::future::ready;
+use std::sync::Mutex;
+
+use axum::body::Body;
+use axum::response::IntoResponse;
+use futures_util::{StreamExt, stream};
+use tabraft_browser_tests::case::dist;
+use tabraft_browser_tests::prelude::*;
+use tabraft_browser_tests::screen::Screen;
+use tabraft_browser_tests::server::{MOUNT, Server, file, headers};
+use tokio::sync::oneshot;
+
+use super::builds::needs_release;
+
+/// The left and top edges of the texts that are there before and after the download.
+const PLACES: &str = "return ['h1', 'h2.intro', 'p.intro'].flatMap((name) => {
+    const { x, y } = document.querySelector(name).getBoundingClientRect();
+    return [x, y];
+})";
+
+/// Holds back the second half of the next download of a wasm module whose name contains `part`, until the sender is used.
+fn stall(server: &Server, part: &'static str) -> oneshot::Sender<()> {
+    let (release, released) = oneshot::channel();
+    let released = Mutex::new(Some(released));
+    server.behave(move |path, found| {
+        let mut bytes = found?;
+        let is_wanted = path.contains(part) && path.ends_with(".wasm");
+        let Some(released) = released.lock().ok()?.take_if(|_| is_wanted) else {
+            return Some(file(path, bytes));
+        };
+        let second = bytes.split_off(bytes.len() / 2);
+        let second = stream::once(async { released.await.map(|()| second) });
+        let body = Body::from_stream(stream::once(ready(Ok(bytes))).chain(second));
+        Some((headers(path), body).into_response())
+    });
+    release
+}
+
+/// Navigates without waiting for the download, as the driver would.
+async fn begin_visit(case: &Case, server: &Server) -> Result<Tab> {
+    let tab = Tab::open_blank(&case.browser).await?;
+    case.keep(&tab);
+    let url = server.page("");
+    tab.run("setTimeout(() => location.assign(args))", json!(url))
+        .await?;
+    Ok(tab)
+}
+
+/// The introduction and the progress are there before the module is, and the texts stay in place when the page takes over.
+pub async fn text_and_progress_come_first(case: &Case) -> Result<()> {
+    needs_release()?;
+    for (width, height) in [(1366, 650), (800, 580), (390, 664)] {
+        // With another port, the browser has stored nothing yet.
+        let server = Server::start(&dist(), MOUNT).await?;
+        let release = stall(&server, "app-");
+        let tab = begin_visit(case, &server).await?;
+        tab.until("Math.abs(document.querySelector('progress')?.position - 0.5) < 0.05")
+            .await?;
+        tab.on_screen(Screen::new(width, height, false)).await?;
+        let before: Vec<f64> = tab.query(PLACES).await?;
+        ensure!(release.send(()).is_ok(), "the download was given up");
+        tab.ready().await?;
+        tab.healthy(3).await?;
+        let after: Vec<f64> = tab.query(PLACES).await?;
+        ensure!(
+            before.iter().zip(&after).all(|(a, b)| (a - b).abs() <= 2.0),
+            "at {width} px, the texts moved from {before:?} to {after:?}"
+        );
+        tab.close().await?;
+    }
+    Ok(())
+}
+
+/// A download that stalls is reported, and tried again: by the visitor, or else by the page.
+pub async fn stalled_download(case: &Case) -> Result<()> {
+    needs_release()?;
+    for (part, presses) in [("app-", true), ("worker", false)] {
+        let server = Server::start(&dist(), MOUNT).await?;
+        let _held = stall(&server, part);
+        let tab = begin_visit(case, &server).await?;
+        tab.until("document.body?.innerText.includes('has stalled')")
+            .await?;
+        if presses {
+            tab.press("retry-download").await?;
+        }
+        tab.ready().await?;
+        tab.healthy(3).await?;
+        tab.close().await?;
+    }
+    Ok(())
+}
