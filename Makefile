@@ -14,7 +14,7 @@ export PATH := $(SHARE)/bin:$(CARGO_HOME)/bin:$(PATH)
 PORT ?= 8080
 WASM := --target wasm32-unknown-unknown
 # The tests of these crates need a browser.
-WEB := browser storage host client ui
+WEB := browser storage worker client ui
 
 # Only the simulation needs this feature. If the page and the nodes have it too, Cargo compiles the core once. A release of
 # them doesn't compile with it.
@@ -45,7 +45,7 @@ endef
 
 # A release build of the page. Optimizing a program keeps one core busy, so the two largest are built at once. Trunk would
 # build them in turn. The simulation must stay out of that command, because Cargo would give its features to the others.
-release = cargo build --quiet --release $(WASM) -p ui -p host --bins && trunk build --release
+release = cargo build --quiet --release $(WASM) -p ui -p worker --bins && trunk build --release
 
 # Packages that build.
 TOOL := cargo run --quiet --bin tabraft-release --

@@ -7,7 +7,7 @@ fn every_shipped_crate_has_a_notice() {
     let notices = std::fs::read_to_string(crate::workspace().join("www/licences.txt")).unwrap();
     for shipped in [
         "-p tabraft-cli",
-        "-p ui -p host -p simulation --target wasm32-unknown-unknown",
+        "-p ui -p worker -p simulation --target wasm32-unknown-unknown",
     ] {
         let arguments =
             format!("tree --locked --edges normal,no-proc-macro --prefix none {shipped}");

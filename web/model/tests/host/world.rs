@@ -1,4 +1,4 @@
-//! A simulated browser: it carries out the workers' actions, as `web/host` does, on virtual time.
+//! A simulated browser: it carries out the workers' actions, as `web/worker` does, on virtual time.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

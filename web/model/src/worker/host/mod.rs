@@ -1,5 +1,5 @@
 //! The decisions of a node's worker, without a browser. [`Event`]s go in, and [`Action`]s come out. The loop in
-//! `web/host/src/replica.rs` owns a [`Host`], feeds it and carries out its actions.
+//! `web/worker/src/replica.rs` owns a [`Host`], feeds it and carries out its actions.
 //!
 //! # Rules
 //!

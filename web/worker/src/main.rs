@@ -4,5 +4,5 @@ const _: () = assert!(
 );
 
 fn main() {
-    host::worker::run();
+    worker::run();
 }

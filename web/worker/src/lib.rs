@@ -1,6 +1,6 @@
 //! The worker, which hosts one node. Its decisions are in [`model::worker::host`], and this crate connects them to the browser.
 //!
-//! - [`worker`]: receives the page's messages
+//! - `from_page`: receives the page's messages
 //! - `hosting`: takes a node's locks, opens its database and starts the loop
 //! - `replica`: **the loop**; `events`: its queue
 //! - `operations`: disk writes and other slow work; `leader_watch`: waits for the leader's crash
@@ -12,6 +12,7 @@
 
 mod events;
 mod failure;
+mod from_page;
 mod hosting;
 mod leader_watch;
 mod links;
@@ -22,7 +23,8 @@ mod replica;
 mod spare;
 mod to_page;
 mod to_tabs;
-pub mod worker;
+
+pub use from_page::run;
 
 #[cfg(test)]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
