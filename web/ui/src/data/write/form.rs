@@ -98,7 +98,10 @@ impl Form {
                 ..self.choice.options()
             };
             let options = begun.follow_with(options, move |outcome| {
-                if let WriteOutcome::Committed { effect: Some(true), .. } = outcome {
+                if let WriteOutcome::Committed {
+                    effect: Some(true), ..
+                } = outcome
+                {
                     settle(true);
                 }
             });
@@ -110,10 +113,16 @@ impl Form {
                     None => data.put(key, value, options).await,
                 }
             };
-            let result = self.requests.track(pair(key, &write.1), options, if_changed, call).await;
+            let result = self
+                .requests
+                .track(pair(key, &write.1), options, if_changed, call)
+                .await;
             self.finish(&begun, &result);
             // Sending a bad key again wouldn't help.
-            let is_settled = result.as_ref().err().is_none_or(|error| error.code == Code::BadArgument);
+            let is_settled = result
+                .as_ref()
+                .err()
+                .is_none_or(|error| error.code == Code::BadArgument);
             if is_settled && begun.is_last() {
                 self.unanswered.set(None);
             }
@@ -134,7 +143,7 @@ impl Form {
                 // The new request takes the place of this one's result.
                 self.send_put(number, next, write, node);
             } else {
-                said.sentence = "The key has changed since you copied it. To edit its new value, click its row.".to_owned();
+                said.sentence = "The key has changed since your click.".to_owned();
                 said.next = Some(self.overwrite(write, node));
             }
             Ok(said)

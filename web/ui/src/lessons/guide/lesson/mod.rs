@@ -163,7 +163,7 @@ pub fn Lesson(
                     data-testid=move || if runs.get() { "stop-it" } else { "guide-back" }
                     on:click=leave
                 >
-                    "Leave"
+                    {move || if runs.get() { "Stop" } else { "Leave" }}
                 </button>
             </div>
             <div
