@@ -1,7 +1,7 @@
 //! The files of the page, which `build.rs` puts into the program.
 
 use std::io::Read;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use anyhow::{Result, ensure};
@@ -30,13 +30,8 @@ pub fn read_from(folder: PathBuf) -> Result<()> {
     Ok(())
 }
 
-/// The content of a file in that folder.
-pub fn in_folder(path: &str) -> Option<Vec<u8>> {
-    let mut parts = Path::new(path).components();
-    let is_inside = parts.all(|it| matches!(it, Component::Normal(_)));
-    let file = FOLDER.get().filter(|_| is_inside)?.join(path);
-    // On Windows, names such as CON are devices in every folder.
-    file.is_file().then(|| std::fs::read(file).ok())?
+pub fn folder() -> Option<&'static Path> {
+    FOLDER.get().map(PathBuf::as_path)
 }
 
 pub fn ensure_there() -> Result<()> {
@@ -59,21 +54,5 @@ impl File {
         let mut content = Vec::new();
         GzDecoder::new(self.packed).read_to_end(&mut content)?;
         Ok(content)
-    }
-}
-
-/// Browsers compile a program while it is being downloaded only if it has the right type.
-pub fn type_of(path: &str) -> &'static str {
-    match path.rsplit_once('.').map_or("", |(_, extension)| extension) {
-        "html" => "text/html; charset=utf-8",
-        "js" => "text/javascript; charset=utf-8",
-        "ts" | "txt" => "text/plain; charset=utf-8",
-        "wasm" => "application/wasm",
-        "css" => "text/css; charset=utf-8",
-        "webmanifest" => "application/manifest+json",
-        "svg" => "image/svg+xml",
-        "png" => "image/png",
-        "gif" => "image/gif",
-        _ => "application/octet-stream",
     }
 }

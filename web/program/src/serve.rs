@@ -2,16 +2,19 @@
 
 use std::io::ErrorKind;
 use std::net::Ipv4Addr;
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
 use axum::Router;
 use axum::extract::Request;
-use axum::http::{HeaderMap, HeaderName, Method, StatusCode, header};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
+use tower::ServiceExt;
+use tower_http::services::ServeDir;
 
 use crate::page;
 use crate::show::Shown;
@@ -58,9 +61,10 @@ pub fn run(port: Option<u16>, opens: bool, shown: Vec<Arc<Shown>>) -> Result<()>
             open_browser(&url)?;
         }
         let app = Router::new().fallback(async move |request: Request| {
-            refusal(request.headers(), is_local)
-                .or_else(|| shown_part(&request, &shown))
-                .unwrap_or_else(|| answer(&request))
+            match refusal(request.headers(), is_local).or_else(|| shown_part(&request, &shown)) {
+                Some(response) => response,
+                None => answer(request).await,
+            }
         });
         axum::serve(listener, app)
             .await
@@ -181,7 +185,7 @@ async fn first_free(address: Ipv4Addr) -> std::io::Result<TcpListener> {
 }
 
 /// Answers a request for one of the page's files.
-pub fn answer(request: &Request) -> Response {
+pub async fn answer(mut request: Request) -> Response {
     if request.uri().path().starts_with("/keys/") {
         return (
             StatusCode::NOT_FOUND,
@@ -197,28 +201,51 @@ pub fn answer(request: &Request) -> Response {
         )
             .into_response();
     }
-    let path = match request.uri().path().trim_start_matches('/') {
-        "" => "index.html",
-        "manual/" => "manual/index.html",
+    match request.uri().path().trim_start_matches('/') {
+        "" => *request.uri_mut() = Uri::from_static("/index.html"),
+        "manual/" => *request.uri_mut() = Uri::from_static("/manual/index.html"),
         "manual" => return axum::response::Redirect::temporary("manual/").into_response(),
-        path => path,
-    };
-    if let Some(content) = page::in_folder(path) {
-        let headers = [
-            (header::CONTENT_TYPE, page::type_of(path)),
-            (header::CACHE_CONTROL, "no-cache"),
-        ];
-        return (headers, content).into_response();
+        _ => {}
     }
+    let response = match page::folder() {
+        Some(folder) => from_folder(folder, request).await,
+        None => embedded(&request),
+    };
+    with_charset(response)
+}
+
+async fn from_folder(folder: &Path, request: Request) -> Response {
+    let files = ServeDir::new(folder).append_index_html_on_directories(false);
+    let Ok(response) = files.oneshot(request).await;
+    ([(header::CACHE_CONTROL, "no-cache")], response).into_response()
+}
+
+/// All texts of the page are in UTF-8, which a browser doesn't assume when it shows one.
+fn with_charset(mut response: Response) -> Response {
+    if let Some(value) = response.headers_mut().get_mut(header::CONTENT_TYPE)
+        && let Ok(media_type) = value.to_str()
+        && media_type.starts_with("text/")
+        && !media_type.contains("charset")
+        && let Ok(complete) = HeaderValue::try_from(format!("{media_type}; charset=utf-8"))
+    {
+        *value = complete;
+    }
+    response
+}
+
+/// Answers with a file that is a part of the executable.
+fn embedded(request: &Request) -> Response {
+    let path = request.uri().path().trim_start_matches('/');
     let Some(file) = page::file(path) else {
         return (StatusCode::NOT_FOUND, "There is no such file.").into_response();
     };
+    let media_type = mime_guess::from_path(path).first_or_octet_stream();
     let caching = match has_hash(path) {
         true => "max-age=31536000, immutable",
         false => "no-cache",
     };
     let headers: [(HeaderName, &str); 7] = [
-        (header::CONTENT_TYPE, page::type_of(path)),
+        (header::CONTENT_TYPE, media_type.as_ref()),
         (header::CACHE_CONTROL, caching),
         (header::ETAG, file.tag),
         (header::VARY, "accept-encoding"),
@@ -339,6 +366,40 @@ mod tests {
             }
             Ok(())
         })
+    }
+
+    #[test]
+    fn a_folder_serves_its_own_files_only() -> Result<()> {
+        let outside = tempfile::tempdir()?;
+        let folder = outside.path().join("page");
+        std::fs::create_dir_all(folder.join("icons"))?;
+        for name in ["room.json", "page/a.wasm", "page/a.txt"] {
+            std::fs::write(outside.path().join(name), "")?;
+        }
+        let runtime = tokio::runtime::Builder::new_current_thread().build()?;
+        let get = |path: &str| -> Result<Response> {
+            let request = axum::http::Request::get(path).body(Default::default())?;
+            Ok(with_charset(
+                runtime.block_on(from_folder(&folder, request)),
+            ))
+        };
+        // Browsers compile a module while it is being downloaded only if it has the right type.
+        for (path, media_type) in [
+            ("/a.wasm", "application/wasm"),
+            ("/a.txt", "text/plain; charset=utf-8"),
+        ] {
+            assert_eq!(get(path)?.headers()[header::CONTENT_TYPE], media_type);
+        }
+        for path in [
+            "/../room.json",
+            "/%2e%2e/room.json",
+            "/..%2Froom.json",
+            "/icons",
+            "/b.txt",
+        ] {
+            assert_eq!(get(path)?.status(), StatusCode::NOT_FOUND, "{path}");
+        }
+        Ok(())
     }
 
     #[test]

@@ -104,8 +104,7 @@ pub fn draw(history: &Recorded, key: &str, window: &[Operation]) -> String {
 }
 
 fn escaped(text: &str) -> String {
-    let text = text.replace('&', "&amp;").replace('<', "&lt;");
     // XML allows none of these, even escaped.
     let is_forbidden = |it: char| it.is_control() || matches!(it, '\u{fffe}' | '\u{ffff}');
-    text.replace('>', "&gt;").replace(is_forbidden, "\u{fffd}")
+    html_escape::encode_text(text).replace(is_forbidden, "\u{fffd}")
 }

@@ -179,16 +179,16 @@ fn wrong_code(room: &Kept, code: &str) -> Response {
 async fn page(
     State(room): State<Arc<Room>>,
     Extension(peer): Extension<Peer>,
-    mut request: Request,
+    request: Request,
 ) -> Response {
-    let mut response = page_or_reason(&room, &peer, &mut request);
+    let mut response = page_or_reason(&room, &peer, request).await;
     // Wi-Fi can drop an idle connection without a word. The browser's next request on it would never end.
     let close = HeaderValue::from_static("close");
     response.headers_mut().insert(header::CONNECTION, close);
     response
 }
 
-fn page_or_reason(room: &Room, peer: &Peer, request: &mut Request) -> Response {
+async fn page_or_reason(room: &Room, peer: &Peer, mut request: Request) -> Response {
     if !matches!(*request.method(), Method::GET | Method::HEAD) {
         let reason = format!("There is no key at this address. {USAGE}\n");
         return (StatusCode::NOT_FOUND, reason).into_response();
@@ -200,7 +200,7 @@ fn page_or_reason(room: &Room, peer: &Peer, request: &mut Request) -> Response {
     let query = request.uri().query();
     let is_bare = path.is_empty() && query.is_none();
     if !is_bare && (matches!(path, "" | "manual") || path.contains('.')) {
-        return answer(request);
+        return answer(request).await;
     }
     let hub = room.hub();
     let kept = hub.kept();

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, ensure};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+use subtle::ConstantTimeEq;
 
 const VERSION: u32 = 1;
 /// Without those that look alike.
@@ -125,9 +126,8 @@ impl Kept {
 
 /// Takes as long for a text that is nearly right as for any other.
 fn matches_secret(typed: &str, secret: &str) -> bool {
-    let pairs = typed.bytes().zip(secret.bytes());
-    let differs = pairs.fold(0, |sum, (a, b)| sum | (a.to_ascii_lowercase() ^ b));
-    typed.len() == secret.len() && differs == 0
+    let typed = typed.to_ascii_lowercase();
+    typed.as_bytes().ct_eq(secret.as_bytes()).into()
 }
 
 fn random(length: usize) -> Result<String> {
@@ -219,6 +219,14 @@ impl RoomFile {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_whole_secret_matches_in_any_case() {
+        assert!(matches_secret("aB2c", "ab2c"));
+        for typed in ["", "ab2", "ab2cd", "ab2d"] {
+            assert!(!matches_secret(typed, "ab2c"), "{typed}");
+        }
+    }
 
     #[test]
     fn a_released_room_opens_completely() -> Result<()> {

@@ -6,7 +6,5 @@ pub fn escaped(text: &str) -> String {
         |it: char| it.is_control() || matches!(it, '\u{fffe}' | '\u{ffff}'),
         "\u{fffd}",
     );
-    text.replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
+    html_escape::encode_text(&text).into_owned()
 }
