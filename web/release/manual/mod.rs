@@ -5,20 +5,17 @@ mod render;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result};
+use html_escape::encode_text;
 
 use self::chapter::Chapter;
-use self::render::{Renderer, escape};
+use self::render::Renderer;
 
 pub(crate) const FOLDER: &str = "manual/";
 const TEMPLATE: &str = include_str!("page.html");
-/// The sections of released builds that have moved or were renamed. Bookmarks and links still name them.
-/// Each line has the old and the new place, both as `chapter#anchor`.
-const MOVED: &str = include_str!("moved.txt");
 /// The name of the page with all chapters.
 const ALL: &str = "all";
 
@@ -33,8 +30,7 @@ pub fn write(project: &Path, build: &Path, repository: Option<&str>) -> Result<(
     let chapters = chapter::read_all(project)?;
     let write_page = |name: &str, title: &str, content: &str| {
         let page = TEMPLATE
-            .replace("{title}", &escape(title))
-            .replace("{moved}", &new_urls(name))
+            .replace("{title}", &encode_text(title))
             .replace("{chapters}", &navigation(&chapters, name))
             .replace("{content}", content);
         fs::write(folder.join(format!("{name}.html")), page)
@@ -57,46 +53,7 @@ pub fn write(project: &Path, build: &Path, repository: Option<&str>) -> Result<(
         write_page(&chapter.name, &chapter.title, &render(false)?)?;
         all += &render(true)?;
     }
-    let mut written = BTreeSet::from_iter(chapters.iter().map(|chapter| chapter.name.as_str()));
-    for ((name, _), (chapter, anchor)) in moves() {
-        // The first section of a chapter that is gone stands for the whole chapter.
-        if written.insert(name) {
-            let page = redirect(name, &format!("{chapter}.html#{anchor}"));
-            fs::write(folder.join(format!("{name}.html")), page)?;
-        }
-    }
     Ok(write_page(ALL, "All chapters", &all)?)
-}
-
-/// A chapter's name and an anchor.
-type Section = (&'static str, &'static str);
-
-/// The old and the new place of each section in [`MOVED`].
-fn moves() -> impl Iterator<Item = (Section, Section)> {
-    MOVED.lines().filter_map(|line| {
-        let (old, new) = line.split_once(' ')?;
-        old.split_once('#').zip(new.split_once('#'))
-    })
-}
-
-/// A JavaScript object with the new URL for each old fragment of a page. A server never sees the fragment, so it can't redirect.
-fn new_urls(page: &str) -> String {
-    let fields = moves().filter_map(|((name, old), (chapter, new))| match page {
-        ALL => Some(format!("\"#{name}.{old}\": \"{ALL}.html#{chapter}.{new}\"")),
-        _ => (name == page).then(|| format!("\"#{old}\": \"{chapter}.html#{new}\"")),
-    });
-    format!("{{{}}}", Vec::from_iter(fields).join(", "))
-}
-
-/// The page of a chapter that is gone. It leads to the section that its URL names, or else to `target`.
-fn redirect(name: &str, target: &str) -> String {
-    format!(
-        "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\" />\n\
-         <script>location.replace({}[location.hash] ?? \"{target}\")</script>\n\
-         <noscript><meta http-equiv=\"refresh\" content=\"0; url={target}\" /></noscript>\n<title>tabraft manual</title>\n\
-         <p>This chapter is now <a href=\"{target}\">part of another chapter</a>.</p>\n</html>\n",
-        new_urls(name)
-    )
 }
 
 /// The list of chapters, with the sections of the current one.
@@ -104,10 +61,10 @@ fn navigation(chapters: &[Chapter], current: &str) -> String {
     let mut html = String::new();
     for group in chapters.chunk_by(|a, b| a.group == b.group) {
         if !group[0].group.is_empty() {
-            html += &format!("<h2>{}</h2>\n", escape(&group[0].group));
+            html += &format!("<h2>{}</h2>\n", encode_text(&group[0].group));
         }
         for chapter in group {
-            let (name, title) = (&chapter.name, escape(&chapter.title));
+            let (name, title) = (&chapter.name, encode_text(&chapter.title));
             if name != current {
                 html += &format!("<a href=\"{name}.html\">{title}</a>\n");
                 continue;
@@ -121,7 +78,7 @@ fn navigation(chapters: &[Chapter], current: &str) -> String {
                 html += &format!(
                     "<a class=\"section\" href=\"#{}\">{}</a>\n",
                     heading.anchor,
-                    escape(&heading.text)
+                    encode_text(&heading.text)
                 );
             }
         }

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result};
+use html_escape::encode_double_quoted_attribute as escape;
 use pulldown_cmark::{Event, Tag, TagEnd, html};
 
 use super::chapter::{Chapter, text_until};
@@ -123,7 +124,7 @@ impl Renderer<'_> {
             fs::read(self.project.join(&path)).with_context(|| format!("can't read {path}"))?;
         let name = format!("pictures/{}", path.rsplit('/').next().unwrap_or_default());
         fs::write(self.folder.join(&name), &bytes)?;
-        Ok((escape(&name), bytes))
+        Ok((escape(&name).into_owned(), bytes))
     }
 }
 
@@ -162,10 +163,4 @@ fn picture_size(bytes: &[u8]) -> Option<(u32, u32)> {
         b"GIF8" => gif(6).zip(gif(8)),
         _ => None,
     }
-}
-
-pub fn escape(text: &str) -> String {
-    text.replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('"', "&quot;")
 }

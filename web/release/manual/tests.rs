@@ -98,33 +98,6 @@ fn every_picture_has_its_size() {
     }
 }
 
-/// Each line of `released.txt` has the name of a chapter of a released build, and then its anchors.
-#[test]
-fn the_urls_of_released_sections_still_lead_to_a_section() {
-    let (_build, pages) = build(None);
-    let leads_to_section = |file: &str, anchor: &str| {
-        let forwarded = pages[file].split(&format!("\"#{anchor}\": \"")).nth(1);
-        let target = forwarded.and_then(|rest| rest.split('"').next()?.split_once('#'));
-        let (file, anchor) = target.unwrap_or((file, anchor));
-        values(&pages[file], "id").contains(&anchor)
-    };
-    let mut broken = Vec::new();
-    for line in include_str!("released.txt").lines() {
-        let (name, anchors) = line.split_once(' ').unwrap();
-        for anchor in anchors.split(' ') {
-            for (file, anchor) in [
-                (format!("{name}.html"), anchor.to_owned()),
-                ("all.html".to_owned(), format!("{name}.{anchor}")),
-            ] {
-                if !leads_to_section(&file, &anchor) {
-                    broken.push(format!("{file}#{anchor}"));
-                }
-            }
-        }
-    }
-    assert!(broken.is_empty(), "add these to moved.txt: {broken:#?}");
-}
-
 /// Such as `<key>` outside of code, which a browser would hide.
 #[test]
 fn no_text_of_the_manual_is_taken_for_html() {

@@ -10,7 +10,6 @@ use tabraft_browser_tests::runner::{BOTH, CHROMIUM, Entry, NONE};
 
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, pages::manual_opens_from_the_page).quick(),
-    entry!(CHROMIUM, pages::manual_forwards_old_urls).quick(),
     entry!(CHROMIUM, pages::manual_fits_a_phone),
     entry!(CHROMIUM, pages::manual_fits_on_paper),
     entry!(CHROMIUM, pages::manual_respects_reduced_motion).quick(),

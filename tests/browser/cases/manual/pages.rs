@@ -90,34 +90,3 @@ pub async fn manual_respects_reduced_motion(case: &Case) -> Result<()> {
     }
     Ok(())
 }
-
-/// The URL of a chapter or a section that has moved leads to its new place.
-pub async fn manual_forwards_old_urls(case: &Case) -> Result<()> {
-    let tab = Tab::open_blank(&case.browser).await?;
-    for (old, new) in [
-        (
-            "archive.html#when-the-archive-fails",
-            "two-nodes.html#when-the-archive-fails",
-        ),
-        ("puzzles.html", "course.html#puzzles"),
-        (
-            "endurance.html#from-a-script",
-            "two-nodes.html#the-endurance-run-from-a-script",
-        ),
-        (
-            "limits.html#ways-to-recover",
-            "troubleshooting.html#ways-to-recover",
-        ),
-        ("shortcuts.html#revival", "shortcuts.html#automatic-restart"),
-        ("all.html#puzzles.links", "all.html#course.links"),
-        ("archive.html#no-such-section", "two-nodes.html#the-archive"),
-    ] {
-        tab.navigate(&case.server.page(&format!("manual/{old}")))
-            .await?;
-        tab.until(&format!(
-            "location.href.endsWith('/{new}') && document.querySelector(':target')?.getBoundingClientRect().top < innerHeight"
-        ))
-        .await?;
-    }
-    Ok(())
-}
