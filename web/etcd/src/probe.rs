@@ -163,33 +163,21 @@ pub fn not_etcd(url: &str) -> ApiError {
     ApiError::new(Code::NotEtcd, sentence)
 }
 
-/// Checks whether a page from https may ask this endpoint. WebKit makes no exception for this
-/// machine.
-pub fn check_mixed_content(url: &str, is_webkit: bool) -> Result<(), ApiError> {
-    let (is_refused, exception) = if is_webkit {
-        (url.starts_with("http:"), "")
-    } else {
-        (is_insecure(url), " or on this machine (localhost)")
-    };
-    if !is_refused {
+/// Checks whether a page from https may ask this endpoint, which uses plain http. WebKit makes no exception for this machine.
+pub fn check_mixed_content(url: &str, hostname: &str, is_webkit: bool) -> Result<(), ApiError> {
+    let is_local = ["localhost", "127.0.0.1", "[::1]"].contains(&hostname);
+    if is_local && !is_webkit {
         return Ok(());
     }
+    let exception = if is_webkit {
+        ""
+    } else {
+        " or on this machine (localhost)"
+    };
     let sentence = format!(
         "This page was loaded over https, so the browser lets it reach {url} only over https{exception}."
     );
     Err(ApiError::new(Code::MixedContent, sentence))
-}
-
-/// Whether this is plain http to another machine.
-fn is_insecure(url: &str) -> bool {
-    let Some(rest) = url.strip_prefix("http://") else {
-        return false;
-    };
-    let here = ["localhost", "127.0.0.1", "[::1]"];
-    !here.iter().any(|host| {
-        let port = rest.strip_prefix(host);
-        port.is_some_and(|port| port.is_empty() || port.starts_with(':'))
-    })
 }
 
 #[cfg(test)]
@@ -198,20 +186,20 @@ mod tests {
 
     #[test]
     fn only_this_machine_may_be_asked_over_http() {
-        for host in ["10.0.0.1:2379", "localhost.example", "127.0.0.10:1"] {
-            assert!(is_insecure(&format!("http://{host}")), "{host}");
+        let may_ask =
+            |host| check_mixed_content(&format!("http://{host}:2379"), host, false).is_ok();
+        for host in ["10.0.0.1", "localhost.example"] {
+            assert!(!may_ask(host), "{host}");
         }
-        for host in ["localhost:2379", "127.0.0.1:2379", "[::1]:1"] {
-            assert!(!is_insecure(&format!("http://{host}")), "{host}");
+        for host in ["localhost", "127.0.0.1", "[::1]"] {
+            assert!(may_ask(host), "{host}");
         }
-        assert!(!is_insecure("https://a"));
     }
 
     #[test]
     fn safari_makes_no_exception_for_this_machine() {
         let here = "http://127.0.0.1:2379";
-        assert_eq!(check_mixed_content(here, false), Ok(()));
-        let error = check_mixed_content(here, true).unwrap_err();
+        let error = check_mixed_content(here, "127.0.0.1", true).unwrap_err();
         assert!(error.message.ends_with("only over https."), "{error:?}");
     }
 

@@ -178,8 +178,10 @@ async fn keep_polling(inner: Weak<Inner>) {
 async fn read_status(url: &str, token: Option<&str>) -> Result<Report, ApiError> {
     let origin = web_sys::window().and_then(|window| window.location().origin().ok());
     let origin = origin.unwrap_or_default();
-    if origin.starts_with("https:") {
-        probe::check_mixed_content(url, is_webkit())?;
+    let endpoint = web_sys::Url::new(url)
+        .map_err(|_| ApiError::bad_argument(format!("The endpoint {url} is no valid URL.")))?;
+    if origin.starts_with("https:") && endpoint.protocol() == "http:" {
+        probe::check_mixed_content(url, &endpoint.hostname(), is_webkit())?;
     }
     match fetch::post(url, &Request::Status {}, token, TIMEOUT_MS).await {
         Ok(status) => return Report::from_status(url, status),
