@@ -485,11 +485,11 @@ declare namespace Tabraft {
   type Need = (lab: Lab, status: Status) => Awaitable<Lack | Nothing>;
   type Lack = { words: string; at?: string; repair?(): unknown; isOnRequest?: boolean; passes?: boolean; back?: number | true };
   /** Whether no person takes part in a run, and whether it goes on in another tab if this one ends. */
-  type How = { byItself: boolean; canMove: boolean; options?: Options };
+  type How = { byItself: boolean; canMove: boolean; options: Options };
   /** What a script passes to `run` for one experiment, such as `{ deaths: 10 }`. The run then needs no person. */
   type Options = Record<string, any>;
   /** `isStopped` throws if another tab has taken the run over. */
-  type Stoppable = How & { options: Options; isStopped(): boolean };
+  type Stoppable = How & { isStopped(): boolean };
   type Finding = { theory: string; seen: string; holds: boolean; figures?: Record<string, any> };
   /** `step` counts from 0. While the step runs, `more` names the controls to highlight (its `at`). When it is done, `more` is its explanation (its `why`). */
   type Tell = (step: number, state: "now" | "done", sentence: string, more?: string, details?: Details) => void;

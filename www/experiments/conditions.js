@@ -38,11 +38,6 @@ export class Conditions {
 
   /** Lets the visitor's settings return. The links stay clear while the cluster is restored. */
   async release() {
-    try {
-      await activity().replace(this.#id, CLEAR_LINKS);
-    } catch (error) {
-      // A tab of an older build can end the conditions without having the lock. The cluster must still be restored.
-      if (/** @type {Tabraft.ApiError} */ (error).code !== "CONFLICT") throw error;
-    }
+    await activity().replace(this.#id, CLEAR_LINKS);
   }
 }

@@ -125,7 +125,7 @@ export class Attempt {
       stay();
       return guidance.wantsHelp || guidance.signal.aborted;
     };
-    return this.#step.look?.(lab, notify, { options: {}, ...how, isStopped });
+    return this.#step.look?.(lab, notify, { ...how, isStopped });
   }
 
   async #byPage() {

@@ -176,7 +176,7 @@ impl ApiError {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Sent(Code, String, #[serde(default)] Option<Box<RecordRow>>);
+struct Sent(Code, String, Option<Box<RecordRow>>);
 
 impl From<Sent> for ApiError {
     fn from(Sent(code, message, record): Sent) -> Self {

@@ -216,7 +216,6 @@ pub enum TabMessage {
     Record,
     /// The record now says that `node` was stopped on purpose, or no longer says so. This is
     /// announced because a tab that would revive the node has no time to read the record.
-    #[serde(rename = "Purpose")]
     Stopped { node: u64, stopped: bool },
     /// Asks this tab to close.
     Close { tab: TabId },
@@ -225,8 +224,7 @@ pub enum TabMessage {
     /// The sender is this node's window, or else an ordinary page.
     Window {
         node: Option<u64>,
-        /// When a node last left the sender for a window, in Unix milliseconds. It is 0 if none has, and from older builds.
-        #[serde(default)]
+        /// When a node last left the sender for a window, in Unix milliseconds. It is 0 if none has.
         departure_ms: u64,
     },
     /// The nodes return from their windows: to this tab, or else to the sender.

@@ -366,28 +366,6 @@ fn indexes_and_terms_in_captions_are_drawn() {
     }
 }
 
-/// A stored page of that build takes the server's file, also after an update. Other keywords need another file name.
-#[test]
-fn released_pages_know_every_keyword() {
-    let known = BTreeSet::from_iter(
-        include_str!("../../../../tests/released/5eae2e7/story_keywords.txt").lines(),
-    );
-    let book = std::fs::read_to_string(BOOK).unwrap();
-    for (name, value) in book
-        .lines()
-        .filter(|line| !line.starts_with('#'))
-        .filter_map(|line| line.split_once(':'))
-    {
-        let words = value.split(|sign: char| !sign.is_ascii_lowercase());
-        let words =
-            words.filter(|word| !word.is_empty() && ["start", "moves", "show"].contains(&name));
-        assert!(
-            words.chain([name]).all(|word| known.contains(word)),
-            "{name}:{value}"
-        );
-    }
-}
-
 #[test]
 fn no_word_comes_before_its_meaning() {
     let mut seen = String::new();

@@ -11,9 +11,6 @@ use model::experiments::measure::row::{Election, Outcome, Row};
 use model::settings::Behaviour;
 
 const METHOD: &str = "tabraft started a write every 20 ms. A trial's wait, or downtime, is the longest time in which a write waited and none was acknowledged.";
-/// The [`HEADS`] of a Markdown table. Scripts may read them, so they keep their released names.
-const MARKDOWN_HEADS: &str =
-    "median wait | after repair | elections per trial | latency p50 / p99 | lost writes";
 
 fn rows(groups: &[Group]) -> impl Iterator<Item = &Row> {
     groups.iter().flat_map(|group| &group.rows)
@@ -120,11 +117,11 @@ fn columns(number: usize, row: &Row, place: usize, trial: &Outcome) -> Vec<(&'st
 }
 
 pub fn markdown(groups: &[Group]) -> String {
+    let heads = HEADS.join(" | ");
     let mut text = String::new();
     for group in groups {
         text += &format!("## {}\n\n{}\n\n", group.title, group.answer.join("\n\n"));
-        text +=
-            &format!("| fault | conditions | {MARKDOWN_HEADS} | failed writes | each trial |\n");
+        text += &format!("| fault | conditions | {heads} | failed writes | each trial |\n");
         text += &format!("|---|---|{}---|\n", "--:|".repeat(HEADS.len() + 1));
         for (row, line) in group.rows.iter().zip(Table::new(group).lines) {
             let trials = Vec::from_iter(row.trials.iter().map(words::trial_wait)).join(", ");
