@@ -13,13 +13,13 @@ use crate::leak;
 use crate::load::LoadGenerator;
 use crate::measure::Measure;
 use crate::moving::Moving;
-use crate::page::{address, lost_cluster, popup, window};
+use crate::page::{address, popup, window};
 use crate::reset::Reset;
 use crate::runs::Runs;
 use crate::state::PageState;
 use crate::time::Time;
 use model::api::notice::Cause;
-use model::settings::{self, layers::Layers};
+use model::settings::layers::Layers;
 use model::{ApiError, Status, Update};
 
 /// The page's buttons and `window.tabraft` both call these handles.
@@ -39,9 +39,8 @@ pub struct Cluster {
 impl Cluster {
     /// Returns at once. Calls wait until the page has joined the cluster.
     pub fn open() -> Self {
-        let address = address::mend();
+        let address = address::read_and_watch();
         let (mut settings, notices) = address.settings();
-        settings.cluster = without_full_stop(settings.cluster);
         // A node's window may have gone on to another page.
         if settings.own_node().is_none() {
             popup::rename("");
@@ -127,15 +126,6 @@ impl Cluster {
     /// The room and its devices, if the cluster is in one.
     pub fn room(&self) -> Option<Room> {
         server::room().map(std::rc::Rc::unwrap_or_clone)
-    }
-}
-
-/// Removes a full stop from the end of a cluster's name. Names may end in one, but if this browser
-/// has no such cluster, the link was probably at the end of a sentence.
-fn without_full_stop(name: String) -> String {
-    match settings::cluster_name(name.trim_end_matches('.')) {
-        Ok(shorter) if shorter != name && !lost_cluster::was_here(&name) => shorter,
-        _ => name,
     }
 }
 

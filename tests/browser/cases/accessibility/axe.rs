@@ -53,8 +53,8 @@ pub async fn axe_finds_nothing(case: &Case) -> Result<()> {
 /// Does the same for nine nodes, a notice, a guided experiment while it waits for the user and after its end,
 /// and a moment of the past.
 pub async fn axe_finds_nothing_elsewhere(case: &Case) -> Result<()> {
-    let tab = case.open("nine", "&nodes=9&host=auto&colour=red").await?;
-    tab.says("notices", "colour").await?;
+    let tab = case.open("nine", "&nodes=9&host=auto&sped=2").await?;
+    tab.says("notices", "sped").await?;
     tab.healthy(9).await?;
     tab.bring_axe().await?;
     let mut looks = look(&tab, "nine nodes, a notice").await?;

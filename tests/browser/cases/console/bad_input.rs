@@ -148,7 +148,7 @@ pub async fn bad_url(case: &Case) -> Result<()> {
         ("salvage", "perhaps"),
         ("succession", "2"),
         ("revive", "sometimes"),
-        ("colour", "red"),
+        ("sped", "2"),
     ];
     let all: String = bad
         .iter()

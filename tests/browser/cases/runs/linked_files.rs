@@ -18,7 +18,7 @@ pub async fn links_stay_on_this_origin(case: &Case) -> Result<()> {
     moved.says("notices", "could not be read").await?;
     ensure!(other.served().is_empty(), "{:?}", other.served());
 
-    // A path can't have a colon, so this names another origin by its missing port. It is refused without a request.
+    // Browsers read this path as a URL of another origin. It is refused without a request.
     let record_requests = "const { fetch } = window; window.requested = [];
         window.fetch = (what, how) => String(what).includes('trace.txt')
             ? (requested.push(String(what)), Promise.reject(new TypeError('not sent')))

@@ -211,7 +211,7 @@ pub async fn simulated_in_a_frame(case: &Case) -> Result<()> {
     .await
 }
 
-/// Links with a run are short, survive mails and chats, and work when they are pasted into an open page.
+/// Links with a run are short, and work when they are pasted into an open page.
 pub async fn links_to_runs(case: &Case) -> Result<()> {
     let tab = case.open("main", "&engine=sim&speed=5&seed=7").await?;
     let old = tab.healthy(3).await?;
@@ -241,19 +241,9 @@ pub async fn links_to_runs(case: &Case) -> Result<()> {
         })
         .await
     };
-    let shorter = link.trim_end_matches(['-', '_']);
-    let changed = [
-        link.replace('#', "%23"),
-        format!("{link})."),
-        format!("{link}>"),
-        format!("{link}\u{201d}"),
-        shorter.to_owned(),
-    ];
-    for changed in &changed {
-        let other = case.open_at(changed).await?;
-        shown(&other).await?;
-        other.close().await?;
-    }
+    let other = case.open_at(&link).await?;
+    shown(&other).await?;
+    other.close().await?;
 
     let other = case.open("other", "&engine=sim").await?;
     other.healthy(3).await?;

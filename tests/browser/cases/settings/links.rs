@@ -73,6 +73,7 @@ pub async fn a_mistyped_link_joins_nothing(case: &Case) -> Result<()> {
     for (query, named) in [
         ("?cluster=a b/c", "cluster=a b/c"),
         ("?clustr=test", "clustr"),
+        ("?nodes=3&amp;cluster=test", "amp;cluster"),
         ("?engine=simulated", "engine=simulated"),
     ] {
         script.navigate(&case.server.page(query)).await?;

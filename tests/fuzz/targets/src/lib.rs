@@ -204,6 +204,8 @@ pub fn parameters(data: &[u8]) {
         let unclear_target = alone.unclear_target.take();
         assert!(notices.is_empty() || alone == Settings::default());
         notices.extend(unclear_target);
+        // Messages shorten a long name.
+        let name = String::from_iter(name.chars().take(100));
         assert!(notices.iter().all(|notice| notice.contains(&name)));
     }
 }

@@ -74,12 +74,9 @@ pub fn current() -> Address {
     Address::read(&href().unwrap_or_default())
 }
 
-/// Reads the address with which the page was opened. If it had to be mended, it is written back for the page's scripts.
-pub(crate) fn mend() -> Address {
+/// Reads the URL with which the page was opened, and reloads the page when another link replaces it.
+pub(crate) fn read_and_watch() -> Address {
     let address = current();
-    if address.was_mended {
-        replace(&address.write());
-    }
     let first = address.clone();
     // Browsers keep the page if a new link differs only after the `#`.
     window::on_event("hashchange", move |_| {

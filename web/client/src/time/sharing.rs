@@ -124,7 +124,7 @@ impl Time {
     }
 }
 
-/// Decodes the run in a link, which may come from a newer build. Some programs leave out a dash or an underscore at the end.
+/// Decodes the run in a link, which may come from a newer build.
 async fn run_in(text: &str) -> Option<Vec<u8>> {
     if text.len() > LINK_READ_MAX {
         return None;
@@ -134,46 +134,17 @@ async fn run_in(text: &str) -> Option<Vec<u8>> {
             .err()
             .is_none_or(|error| error.is_newer())
     };
-    for end in ["", "-", "_"] {
-        let Ok(bytes) = BASE64.decode(format!("{text}{end}")) else {
-            continue;
-        };
-        // The first links weren't compressed.
-        if is_run(&bytes) {
-            return Some(bytes);
-        }
-        if let Some(bytes) = deflate::inflate(&bytes).await.ok().filter(is_run) {
-            return Some(bytes);
-        }
+    let bytes = BASE64.decode(text).ok()?;
+    // The first links weren't compressed.
+    if is_run(&bytes) {
+        return Some(bytes);
     }
-    None
+    deflate::inflate(&bytes).await.ok().filter(is_run)
 }
 
 fn damaged_link() -> ApiError {
     ApiError::new(
         Code::BadArgument,
-        "The simulated run can't be opened: the link is damaged or was cut.",
+        "This link is damaged: the simulation in its parameter “run” can't be read.",
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test as test;
-
-    use super::*;
-
-    #[test]
-    async fn a_link_opens_without_its_last_dash_or_underscore() {
-        let mut cut = 0;
-        for length in 1..=3 {
-            for last in 0..=u8::MAX {
-                let run = frame::encode(Kind::Simulation, &vec![last; length]);
-                if let Some(text) = BASE64.encode(&run).strip_suffix(['-', '_']) {
-                    assert_eq!(run_in(text).await, Some(run));
-                    cut += 1;
-                }
-            }
-        }
-        assert!(cut > 0);
-    }
 }

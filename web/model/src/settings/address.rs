@@ -3,7 +3,6 @@
 mod notices;
 mod parse;
 mod percent;
-mod repair;
 #[cfg(test)]
 mod tests;
 
@@ -30,8 +29,6 @@ pub struct Address {
     parameters: Vec<(String, String)>,
     /// A fragment that has no parameters, such as `learn`.
     anchor: String,
-    /// Whether reading has undone a change.
-    pub was_mended: bool,
 }
 
 impl Address {

@@ -245,16 +245,17 @@ pub type Bounds = RangeInclusive<u64>;
 
 impl Settings {
     /// Reads settings from URL parameters. An invalid parameter gets its default value, and a
-    /// sentence that names it, unless it [chooses the data](Self::unclear_target). Parameters that other sites add are ignored.
+    /// sentence that names it, unless it [chooses the data](Self::unclear_target). An unknown parameter is
+    /// ignored silently unless it resembles one of ours, because other sites add theirs to links.
     pub fn from_parameters(
         parameters: impl IntoIterator<Item = (String, String)>,
     ) -> (Self, Vec<String>) {
-        let (settings, notices, _) = Self::read(parameters.into_iter().collect());
+        let (settings, notices, _) = Self::read(parameters.into_iter().collect(), false);
         (settings, notices)
     }
 
-    /// Also returns whether one of our parameters is invalid or misspelled.
-    fn read(parameters: Vec<(String, String)>) -> (Self, Vec<String>, bool) {
+    /// Also returns whether one of our parameters is invalid or misspelled. With `is_strict`, every unknown parameter gets a notice.
+    fn read(parameters: Vec<(String, String)>, is_strict: bool) -> (Self, Vec<String>, bool) {
         let mut settings = Self::default();
         let mut notices = Vec::new();
         let mut has_invalid = false;
@@ -288,7 +289,7 @@ impl Settings {
                 continue;
             }
             has_invalid |= is_ours(&name);
-            if is_ours(&name) || !unknown::is_added(&name, &value) {
+            if is_strict || is_ours(&name) {
                 notices.push(bad_parameter(&name, &value, &why));
             }
         }
@@ -398,9 +399,9 @@ impl Settings {
             "uncopied" => self.simulation.uncopied = uncopied::parse(value)?,
             "logs" => self.simulation.logs = Some(value.parse().map_err(BadParameter::Logs)?),
             // The simulation checks these.
-            "puzzle" => value
-                .trim_matches(|sign: char| !sign.is_alphanumeric())
-                .clone_into(&mut self.simulation.puzzle.get_or_insert_default().puzzle),
+            "puzzle" => {
+                value.clone_into(&mut self.simulation.puzzle.get_or_insert_default().puzzle)
+            }
             "moves" | "solution" => {
                 let position = self.simulation.puzzle.get_or_insert_default();
                 (position.moves, position.is_solution) = (value.to_owned(), name == "solution");
@@ -411,9 +412,7 @@ impl Settings {
             // The story's page checks these.
             "story" | "step" | "try" => {
                 let link = self.simulation.story.get_or_insert_default();
-                let value = value
-                    .trim_end_matches(|sign: char| !sign.is_alphanumeric())
-                    .to_owned();
+                let value = value.to_owned();
                 match name {
                     "story" => link.story = value,
                     "step" => link.step = value,
@@ -427,10 +426,11 @@ impl Settings {
             "cut" => self.simulation.cut = directions(value)?,
             "question" => self.question = tabraft::text::shortened(value.trim(), QUESTION_MAX),
             "answer" => self.answer = tabraft::text::shortened(value.trim(), QUESTION_MAX),
+            // `Address` has renamed those that it could decode.
+            "question64" | "answer64" => return Err("text in URL-safe Base64".to_owned().into()),
             "endpoints" => self.endpoints = endpoints(value)?,
             "host" => self.host = hosting(value)?,
-            // A dot at the end belongs to the sentence around the link, not to the name.
-            "experiment" => self.experiment = Some(cluster_name(value.trim_end_matches('.'))?),
+            "experiment" => self.experiment = Some(cluster_name(value)?),
             "measure" => {
                 let set_up = SetUp::parse(value)
                     .ok_or("a set-up such as leader,crash,10,200,0,0".to_owned())?;
@@ -438,7 +438,7 @@ impl Settings {
                 self.all_links.loss_pct = set_up.loss_pct.min(LOSS_MAX_PCT);
                 self.measure = Some(set_up);
             }
-            "open" => self.open = own_files(value)?,
+            "open" => self.open = files(value)?,
             "view" => {
                 self.view = choice(
                     value,
@@ -513,9 +513,14 @@ pub fn parameter_names() -> impl Iterator<Item = &'static str> {
     OF_THE_TAB.into_iter().chain(settings)
 }
 
-/// Whether this is one of our parameters, or a misspelled one.
+/// Whether this is one of our parameters, or a misspelled or mangled one.
 fn is_ours(name: &str) -> bool {
-    unknown::meant(name).is_some()
+    unknown::meant(name).is_some() || unknown::hides(name, parameter_names())
+}
+
+/// A name or a value for a message. In a mangled link, either may contain the whole rest of the link.
+fn quoted(text: &str) -> String {
+    tabraft::text::shortened(text, 200)
 }
 
 const SWITCH: [(&str, bool); 2] = [("on", true), ("off", false)];
@@ -537,11 +542,13 @@ impl From<String> for BadParameter {
 }
 
 fn bad_parameter(name: &str, value: &str, why: &BadParameter) -> String {
+    let value = quoted(value);
     match why {
         BadParameter::Unknown => {
             let meant = unknown::meant(name).map(|it| format!(" Did you mean “{it}”?"));
             format!(
-                "The address has an unknown parameter “{name}”. It was ignored.{}",
+                "The address has an unknown parameter “{}”. It was ignored.{}",
+                quoted(name),
                 meant.unwrap_or_default()
             )
         }
@@ -619,15 +626,11 @@ pub fn endpoints(value: &str) -> Result<Vec<String>, String> {
     Ok(found)
 }
 
-/// Reads paths that are relative to the page. Another server's files could be anything.
-fn own_files(value: &str) -> Result<Vec<String>, String> {
+/// Reads a list of paths. The client refuses those of another origin when it fetches them.
+fn files(value: &str) -> Result<Vec<String>, String> {
     let files: Vec<String> = value.split(',').map(str::to_owned).collect();
-    let is_own = |it: &String| {
-        let is_elsewhere =
-            it.starts_with(['/', '\\', '.']) || it.contains([':', '?', '#']) || it.contains("//");
-        !it.is_empty() && !is_elsewhere && it.len() <= FILE_MAX
-    };
-    if files.len() <= FILES_MAX && files.iter().all(is_own) {
+    let fits = |path: &String| (1..=FILE_MAX).contains(&path.len());
+    if files.len() <= FILES_MAX && files.iter().all(fits) {
         Ok(files)
     } else {
         Err("the path of a file next to the page, such as runs/first.ndjson".to_owned())

@@ -2,7 +2,7 @@
 //!
 //! If one of them is wrong, its default would lead to the visitor's real cluster, where a script could overwrite keys.
 
-use super::{BadParameter, unknown};
+use super::{BadParameter, quoted, unknown};
 
 /// These choose a cluster, or a kind of cluster. One that was created without its archive could never get it.
 const CHOOSERS: [&str; 5] = ["cluster", "engine", "room", "copy", "archive"];
@@ -15,15 +15,29 @@ const NEED_SIMULATION: [&str; 4] = ["copy", "seed", "scenario", "bug"];
 pub fn unclear(name: &str, value: &str, why: &BadParameter) -> Option<String> {
     match why {
         BadParameter::Value(wanted) if CHOOSERS.contains(&name) => {
+            let value = quoted(value);
             Some(format!("The URL says {name}={value}. It must be {wanted}."))
         }
+        BadParameter::Unknown if hides_chooser(name) => Some(unreadable(name)),
         BadParameter::Unknown => unknown::meant(name)
             .filter(|meant| CHOOSERS.contains(meant) || OPEN_SIMULATION.contains(meant))
             .map(|meant| {
                 format!("The URL has an unknown parameter “{name}”. Did you mean “{meant}”?")
             }),
-        _ => None,
+        _ => hides_chooser(value).then(|| unreadable(name)),
     }
+}
+
+/// Whether a parameter that chooses the data has become a part of this name or value.
+pub fn hides_chooser(text: &str) -> bool {
+    unknown::hides(text, CHOOSERS.into_iter().chain(OPEN_SIMULATION))
+}
+
+fn unreadable(name: &str) -> String {
+    format!(
+        "The URL's parameter “{}” can't be read. Another program may have changed the link, so ask for the original.",
+        quoted(name)
+    )
 }
 
 /// The first of these parameters that only a simulation can obey.

@@ -91,9 +91,7 @@ fn each_bad_parameter_is_named_and_its_default_used() {
         ("reopen_ticks", "0"),
         ("salvage", "yes"),
         ("revive", ""),
-        ("open", "//other.example/run.txt"),
-        ("open", "http://other.example/run.txt"),
-        ("colour", "blue"),
+        ("open", "a.txt,"),
         ("endpoints", ""),
         ("endpoints", "127.0.0.1:2379"),
         ("endpoints", "http://"),
@@ -126,6 +124,14 @@ fn a_url_that_does_not_say_which_data_to_open_has_no_default() {
         ("engine=sim&copy=a/b", "copy=a/b"),
         ("copy=demo", "“copy”"),
         ("seed=5", "“seed”"),
+        ("cluster=test).", "cluster=test)."),
+        ("nodes=5&amp;cluster=test", "“amp;cluster”"),
+        ("nodes=5&amp%3Broom=abc", "“amp;room”"),
+        ("nodes=5&#38;cluster=test", "“#38;cluster=test”"),
+        ("nodes=5%26cluster%3Dtest", "“nodes”"),
+        ("nodes%3D5%26logs%3D1", "“nodes=5&logs=1”"),
+        ("cluster%253Dtest", "“cluster%3Dtest”"),
+        ("begin&amp;engine=sim&amp;end", "“amp;engine”"),
     ] {
         let (settings, _) = Address::read(&format!("?{query}")).settings();
         let sentence = settings.unclear_target.unwrap_or_default();
@@ -136,6 +142,8 @@ fn a_url_that_does_not_say_which_data_to_open_has_no_default() {
         "engine=sim&seed=x",
         "logs=1-1&seed=5",
         "story=raft&cluster=",
+        "utm_campaign=story&from=a%3Fcluster%3Db",
+        "question=Why+cluster%3Da",
     ] {
         let (settings, _) = Address::read(&format!("?{query}")).settings();
         assert_eq!(settings.unclear_target, None, "{query}");
@@ -143,89 +151,33 @@ fn a_url_that_does_not_say_which_data_to_open_has_no_default() {
 }
 
 #[test]
-fn what_others_add_to_links_is_ignored() {
-    let added = [
-        ("utm_source", "newsletter"),
-        ("utm_campaign", "spring sale"),
-        ("fbclid", "IwAR0x1"),
-        ("gclid", "abc"),
-        ("msclkid", "1"),
-        ("mc_cid", "a1b2c3"),
-        ("mc_eid", "UNIQID"),
-        ("igshid", "x"),
-        ("_hsenc", "p2"),
-        ("_ga", "2.1"),
-        ("ref", "hn"),
-        ("ref_src", "twsrc^tfw"),
-        ("si", "x"),
-        ("t", "42"),
-        ("from", "timeline"),
-        ("source", "chat"),
-        ("somethingnew", "AZx-9f8e7d6c5b4a"),
-    ];
-    for (name, value) in added {
-        assert_eq!(
-            read(&[(name, value)]),
-            (Settings::default(), vec![]),
-            "{name}"
+fn a_foreign_parameter_is_named_only_in_a_link_with_begin() {
+    for name in ["utm_source", "fbclid", "colour"] {
+        assert_eq!(read(&[(name, "a")]), (Settings::default(), vec![]));
+        let (settings, notices) = Address::read(&format!("?begin&{name}=a&end")).settings();
+        assert_eq!(settings, Settings::default());
+        assert!(
+            notices.len() == 1 && notices[0].contains(name),
+            "{notices:?}"
         );
     }
 }
 
 #[test]
-fn what_others_do_to_values_is_put_right() {
-    let five = Settings {
-        nodes: 5,
-        ..Settings::default()
-    };
-    for value in [
-        "5.",
-        "5)",
-        "5).",
-        "5/",
-        "5;",
-        "5,",
-        " 5 ",
-        "\"5\"",
-        "“5”",
-        "5>",
-        "5\u{200b}",
-        "3D5",
-        "%35",
-        "%2535",
-        "5%29",
+fn a_mangled_parameter_is_named() {
+    for (query, named) in [
+        ("nodes=5).", "nodes=5)."),
+        ("nodes=%2535", "nodes=%35"),
+        ("view=all&amp;nodes=5", "“amp;nodes”"),
+        ("view=all&#38;nodes=5", "“#38;nodes=5”"),
     ] {
-        assert_eq!(read(&[("nodes", value)]), (five.clone(), vec![]), "{value}");
-    }
-    for name in ["amp;nodes", "amp;amp;nodes"] {
-        assert_eq!(read(&[(name, "5")]), (five.clone(), vec![]), "{name}");
-    }
-    // The whole query was encoded again.
-    for (name, value) in [
-        ("cluster", "x&nodes=5"),
-        ("cluster", "x&amp;nodes=5&utm_source=mail"),
-        ("cluster=x&nodes=5", ""),
-        ("cluster%3Dx%26nodes%3D5", ""),
-    ] {
-        let (settings, notices) = read(&[(name, value)]);
-        assert_eq!(
-            (settings.cluster.as_str(), settings.nodes),
-            ("x", 5),
-            "{name}"
+        let (settings, notices) = Address::read(&format!("?{query}")).settings();
+        assert_eq!(settings, Settings::default(), "{query}");
+        assert!(
+            notices.len() == 1 && notices[0].contains(named),
+            "{notices:?}"
         );
-        assert_eq!(notices, Vec::<String>::new());
     }
-    let (settings, notices) = read(&[
-        ("cluster", "demo/"),
-        ("host", "1%2C3)"),
-        ("experiment", "leader-crash."),
-        ("engine", "etcd"),
-        ("endpoints", "http://[::1]:2379/)."),
-    ]);
-    assert_eq!(notices, Vec::<String>::new());
-    assert_eq!(settings.host, Hosting::Nodes(vec![1, 3]));
-    assert_eq!(settings.experiment.as_deref(), Some("leader-crash"));
-    assert_eq!(settings.endpoints, ["http://[::1]:2379"]);
 }
 
 #[test]

@@ -1,4 +1,3 @@
-use super::repair::is_punctuation;
 use super::*;
 use crate::settings::{Engine, QUESTION_MAX, Settings};
 
@@ -15,29 +14,6 @@ const KINDS: [&str; 8] = [
     "puzzle=first&solution=T1X12P1X12X12",
     "story=raft&step=39&try=put-3,put-3",
     "engine=etcd&endpoints=http://127.0.0.1:2379,http://[::1]:2380",
-];
-
-/// What other programs do to the query and the fragment.
-const CHANGES: [fn(&str) -> String; 11] = [
-    |it| it.to_owned(),
-    |it| it.replace('&', "&amp;"),
-    |it| it.replace('&', "&amp;amp;"),
-    |it| it.replace('&', "&amp%3B"),
-    |it| it.replace('&', "&#038;"),
-    |it| {
-        it.replace('&', "&amp;")
-            .replace('=', "&#x3D;")
-            .replace('+', "&#43;")
-    },
-    |it| it.replace("&copy", "%C2%A9"),
-    |it| it.replace('#', "%23"),
-    |it| it.replace('?', "?utm_source=a%26nodes%3D9&"),
-    |it| format!("{it}?fbclid=1"),
-    |it| {
-        let mut again = "?".to_owned();
-        encode(&it[1..], &mut again);
-        again
-    },
 ];
 
 struct Random(u64);
@@ -95,28 +71,18 @@ fn assert_damaged(link: &str) {
 }
 
 #[test]
-fn any_link_survives_what_others_do_to_it() {
+fn any_link_is_fit_for_a_mail_and_reads_back() {
     for seed in 0..SEEDS {
-        let mut random = Random(seed);
-        let (link, settings, run) = random.link();
+        let (link, settings, run) = Random(seed).link();
+        let is_safe = |it: char| it.is_ascii_alphanumeric() || "?&=#%+-._,".contains(it);
         assert!(
-            !link.contains(|it| is_punctuation(it) && !"?&=#%+-._,".contains(it)),
+            link.chars().all(is_safe) && link.ends_with("&end"),
             "{link}"
         );
         assert!(link.split('#').next().unwrap().len() < 2_048, "{link}");
-        assert!(!Address::read(&link).was_mended, "{link}");
-        for change in CHANGES {
-            let changed = change(&link) + ["", ".", ").", "%3E", "%E3%80%82", "_"][random.below(6)];
-            let mended = Address::read(&changed);
-            for address in [Address::read(&mended.write()), mended] {
-                assert_eq!(
-                    address.settings(),
-                    (settings.clone(), vec![]),
-                    "seed {seed}: {changed}"
-                );
-                assert_eq!(address.get(RUN), run.as_deref(), "seed {seed}: {changed}");
-            }
-        }
+        let address = Address::read(&link);
+        assert_eq!(address.settings(), (settings, vec![]), "{link}");
+        assert_eq!(address.get(RUN), run.as_deref(), "{link}");
     }
 }
 
@@ -143,9 +109,8 @@ fn no_question_is_asked_about_another_cluster() {
     for link in [
         "?question=Who%3F&logs=132",
         "?question=Who%3F&logs=",
-        "?question=Who%3F&logs=112-11-",
+        "?question=Who%3F&amp;nodes=5",
         "?question=Who%3F&nodes=50",
-        "?question=Who%3F&answer=&engine=sim&speed=0.1",
         "?begin&cluster=a&nodes=x&end",
         "?begin&logs=1-1#question64=6LC&end",
         "?begin&logs=1-1#question64=6LCB&answer64=6LC&end",
@@ -157,7 +122,6 @@ fn no_question_is_asked_about_another_cluster() {
 #[test]
 fn links_without_begin_and_end_open() {
     let plain = open("?question=Who+can+win%3F&logs=112-11-1");
-    assert_eq!(open("?question=Who+can+win%3F&amp;logs=112-11-1)."), plain);
     assert_eq!(plain.0.engine, Engine::Simulated);
     for rest in [
         "",
@@ -170,7 +134,7 @@ fn links_without_begin_and_end_open() {
         assert_eq!(settings.question, "a) 100% &amp;#run=.", "{rest}");
     }
     assert_eq!(
-        Address::read("?nodes=2&amp;host=1#start).").write(),
+        Address::read("?nodes=2&host=1#start").write(),
         "?nodes=2&host=1#start"
     );
 }
@@ -181,10 +145,8 @@ fn a_question_survives_the_redirect_to_a_room() {
     let redirected = link.replace(&format!("{PAGE}abcdef#"), "room.html?room=abcdef#");
     assert_eq!(open(&redirected).0.question, "Who?");
     let (settings, notices) = open(&redirected[..redirected.len() - 1]);
-    assert_eq!(
-        (settings.engine, &*settings.question, notices.len()),
-        (Engine::Room, "", 1)
-    );
+    assert_eq!((settings.engine, &*settings.question), (Engine::Room, ""));
+    assert!(notices[0].contains("damaged"), "{notices:?}");
 }
 
 #[test]
@@ -202,19 +164,12 @@ fn the_longest_chinese_texts_fit_into_a_mail() {
 }
 
 #[test]
-fn a_run_survives_a_wrapped_line() {
-    for link in ["?begin#run=eJ%20y%0D%0AV&end", "?#run=eJyV%20Thanks"] {
-        assert_eq!(Address::read(link).get(RUN), Some("eJyV"), "{link}");
-    }
-}
-
-#[test]
-fn a_question_whose_escapes_were_encoded_again_is_mended() {
-    for text in ["Who can win, and why?", "Is %2C a comma", "谁 + 5%"] {
-        let link = with_question("?logs=1-1", text, "");
-        let again = link.replace('%', "%25");
-        for link in [again.replace('+', "%2B"), again, link] {
-            assert_eq!(open(&link).0.question, text, "{link}");
-        }
+fn a_damaged_link_names_what_it_cannot_read() {
+    for (link, named) in [
+        ("?begin&logs=1-1&end).", "“end).”"),
+        ("?begin&logs=1-1#question64=6LC&end", "question64=6LC"),
+    ] {
+        assert_damaged(link);
+        assert!(open(link).1.concat().contains(named), "{link}");
     }
 }
