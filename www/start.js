@@ -4,10 +4,9 @@ const meta = (name) => document.querySelector(`meta[name=${name}]`);
 const build = meta("build").content;
 const program = meta("program");
 const here = (name) => new URL(name, document.baseURI);
-/// The program mends the address when it starts: address/repair.rs. Until then, it is only a guess at what to download.
 const parameters = new URLSearchParams(location.search);
-/// A room must be entered before that. Its code has no punctuation.
-const room = parameters.get("room")?.replace(/[^a-z\d]+$/i, "");
+/// A room must be entered before the program starts.
+const room = parameters.get("room");
 const hasTabs = !["engine", "etcd", "room", "logs", "puzzle", "story"].some((name) => parameters.has(name));
 const isSimulated = parameters.get("engine") === "sim" || ["logs", "puzzle", "story"].some((name) => parameters.has(name));
 /// Whether this tab was opened for a node. Somebody waits for that node then.
@@ -87,14 +86,13 @@ function preloadWorkers() {
 }
 
 async function open() {
-  const sheets = ["puzzle", "story"];
   const downloads = Promise.all([
     compile(here(program.dataset.wasm), showProgress),
     import(here(program.content)),
     room && import(here("room/page.js")),
     Promise.allSettled(preloadWorkers()),
     scriptsHaveRun,
-    ...sheets.map((name) => parameters.has(name) && loadStyles(`${name}.css`)),
+    ...["puzzle", "story"].map((name) => parameters.has(name) && loadStyles(`${name}.css`)),
   ]);
   try {
     // Let the browser open its database storage in the meantime.
@@ -117,10 +115,6 @@ async function open() {
   }
   if (room) await roomScript.default(room);
   await start({ module_or_path: module });
-  const mended = new URLSearchParams(location.search);
-  const wasMissed = (name) => mended.has(name) && !parameters.has(name);
-  for (const name of sheets.filter(wasMissed)) loadStyles(`${name}.css`);
-  if (wasMissed("room")) location.reload();
 }
 
 /// Has the browser store the build for offline use, and looks for new versions.
