@@ -51,7 +51,7 @@ type Listener = Box<dyn Fn(u64, WorkerEvent)>;
 
 #[derive(Default)]
 pub struct Workers {
-    hosts: RefCell<BTreeMap<u64, Host>>,
+    hosts: RefCell<BTreeMap<u64, NodeWorker>>,
     spares: [RefCell<Option<Spare>>; SPARES_MAX],
     /// Set when no more workers may be started.
     is_closed: Cell<bool>,
@@ -66,7 +66,7 @@ pub enum Phase {
     Running,
 }
 
-struct Host {
+struct NodeWorker {
     connection: Connection,
     assignment: Assignment,
     phase: Phase,
@@ -84,7 +84,7 @@ struct Host {
     callers: Vec<(u64, oneshot::Sender<Reply>)>,
 }
 
-impl Host {
+impl NodeWorker {
     fn end(&self, at_ms: f64) -> End {
         let epoch = self.start.map(|(epoch, _)| epoch);
         End { at_ms, epoch }
@@ -136,7 +136,7 @@ impl Workers {
         self.listener.get_or_init(|| listener);
     }
 
-    fn with_host<T>(&self, id: u64, f: impl FnOnce(&mut Host) -> T) -> Option<T> {
+    fn with_host<T>(&self, id: u64, f: impl FnOnce(&mut NodeWorker) -> T) -> Option<T> {
         self.hosts.borrow_mut().get_mut(&id).map(f)
     }
 
@@ -164,7 +164,7 @@ impl Workers {
     }
 
     pub fn list(&self) -> Vec<Worker> {
-        let worker = |(node, host): (&u64, &Host)| Worker {
+        let worker = |(node, host): (&u64, &NodeWorker)| Worker {
             node: *node,
             runs: host.phase == Phase::Running,
             pinned: host.pinned,
@@ -201,7 +201,7 @@ impl Workers {
     fn insert(&'static self, mut connection: Connection, assignment: Assignment, pinned: bool) {
         let id = assignment.node;
         connection.listen(move |message, at_ms| self.on_message(id, message, at_ms));
-        let host = Host {
+        let host = NodeWorker {
             connection,
             assignment,
             phase: Phase::Starting,
@@ -297,7 +297,7 @@ impl Workers {
 }
 
 fn handle(
-    host: &mut Host,
+    host: &mut NodeWorker,
     message: FromWorker,
     at_ms: f64,
 ) -> Result<Option<WorkerEvent>, ApiError> {

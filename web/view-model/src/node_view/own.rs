@@ -42,7 +42,7 @@ pub struct Entry {
 
 /// What the page knows about the node's worker.
 #[derive(Clone, Copy)]
-pub struct Host {
+pub struct WorkerState {
     pub is_starting: bool,
     /// Whether the cluster has no such node.
     pub is_unknown: bool,
@@ -53,7 +53,7 @@ pub struct Host {
 }
 
 impl OwnState {
-    pub fn new(node: &NodeStatus, host: Host, commands: &KnownCommands) -> Self {
+    pub fn new(node: &NodeStatus, host: WorkerState, commands: &KnownCommands) -> Self {
         let look = match node.state {
             _ if host.is_unknown => {
                 return Self::absent(

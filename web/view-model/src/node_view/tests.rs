@@ -1,5 +1,5 @@
 use super::outside::{headline, link_fault, next_window};
-use super::own::{Host, OwnState};
+use super::own::{OwnState, WorkerState};
 use super::step_down::{Leadership, StepDown};
 use super::suggestion::{Observed, Suggestion};
 use crate::history::commands::KnownCommands;
@@ -13,7 +13,7 @@ use model::recording::point::Ending;
 use model::settings::Settings;
 use model::{Event, FaultyLink, LinkFault, NodeStatus, Progress, Role, State, Status};
 
-const HOST: Host = Host {
+const HOST: WorkerState = WorkerState {
     is_starting: false,
     is_unknown: false,
     is_wiped: false,

@@ -43,7 +43,7 @@ pub struct ClusterState {
     /// The highest term that any node has reported, even if it is gone.
     pub highest_term: u64,
     reports: BTreeMap<u64, Report>,
-    hosts: BTreeMap<u64, Host>,
+    hosts: BTreeMap<u64, NodeTab>,
     /// Nodes whose lock is held.
     running: BTreeSet<u64>,
     /// Nodes that failed, each with its epoch and the reason.
@@ -66,7 +66,7 @@ struct Report {
 }
 
 /// The tab in which a node runs, or ran last.
-struct Host {
+struct NodeTab {
     tab: TabId,
     /// Whether the end of that tab has been noticed.
     is_tab_closed: bool,
@@ -138,7 +138,7 @@ impl ClusterState {
             let epoch = Some(status.epoch);
             self.hosts.insert(
                 id,
-                Host {
+                NodeTab {
                     tab,
                     is_tab_closed,
                     epoch,
@@ -150,7 +150,7 @@ impl ClusterState {
 
     /// A tab says that an ended node ran there last. What the node itself has reported counts more.
     pub fn on_hosted(&mut self, id: u64, tab: TabId) {
-        self.hosts.entry(id).or_insert(Host {
+        self.hosts.entry(id).or_insert(NodeTab {
             tab,
             is_tab_closed: false,
             epoch: None,

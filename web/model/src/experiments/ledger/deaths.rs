@@ -29,7 +29,7 @@ impl Ends {
     }
 
     /// How often a node has died since this host ran it.
-    fn deaths(&self, host: &Host, status: &Status) -> usize {
+    fn deaths(&self, host: &RunningNode, status: &Status) -> usize {
         let ended = host.epoch..status.node(host.id).map_or(u64::MAX, |node| node.epoch);
         let recorded = self
             .0
@@ -76,7 +76,7 @@ pub struct Snapshot {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Host {
+struct RunningNode {
     id: u64,
     epoch: u64,
     snapshot_index: u64,
@@ -90,7 +90,7 @@ pub struct Deaths {
     deaths: Vec<Death>,
     snapshots: Vec<Snapshot>,
     /// The members and their leader when the cluster last worked.
-    hosts: Vec<Host>,
+    hosts: Vec<RunningNode>,
     leader: u64,
     /// The nodes that the run is killing, until they are back, and whether it wipes them.
     victims: Vec<u64>,
@@ -127,7 +127,7 @@ impl Deaths {
         // A restore also ends the node that has kept its disk, and that node may notice first.
         let is_shut_out =
             |id| self.wipes && !self.victims.is_empty() && !self.victims.contains(&id);
-        let deaths = |host: &Host| {
+        let deaths = |host: &RunningNode| {
             if is_shut_out(host.id) {
                 0
             } else {
@@ -139,7 +139,7 @@ impl Deaths {
         while self.add(&mut counts, false, &mut wait_ms) {}
         let members = status.nodes.iter().filter(|node| node.member);
         self.hosts = members
-            .map(|node| Host {
+            .map(|node| RunningNode {
                 id: node.id,
                 epoch: node.epoch,
                 snapshot_index: node.snapshot_index,

@@ -22,7 +22,7 @@ use crate::widgets::action::{ActionMessage, ActionStatus};
 use model::NodeStatus;
 use model::api::notice::Notice;
 use view_model::node_view::outside::link_fault;
-use view_model::node_view::own::{Host, OwnState};
+use view_model::node_view::own::{OwnState, WorkerState};
 use view_model::node_view::step_down::Leadership;
 use view_model::nodes::look::disk_fault;
 use view_model::summary::Summary;
@@ -57,7 +57,7 @@ pub fn NodeView(
     let own = Memo::new(move |_| {
         let members = live.members.read();
         let is_unknown = live.status.read().node(id).is_none() && !members.is_empty();
-        let host = Host {
+        let host = WorkerState {
             is_starting: members.is_empty() || live.starting.read().contains(&id),
             is_unknown,
             is_wiped: shown.is_wiped(id),
