@@ -7,8 +7,6 @@
 
 use std::cell::Cell;
 
-use crate::edition;
-
 /// A mistake that an implementation of Raft could make.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Bug {
@@ -300,21 +298,4 @@ pub(crate) fn is_any() -> bool {
 
 pub(crate) fn is_in_client(bug: ClientBug) -> bool {
     IS_ENABLED && IN_CLIENT.get() == Some(bug)
-}
-
-/// Chooses the first [`edition`] or the current one.
-#[cfg(feature = "planted")]
-pub fn go_back_to_first_edition(goes_back: bool) {
-    edition::set(if goes_back { 1 } else { edition::CURRENT });
-}
-
-/// Whether this thread runs the first [`edition`].
-pub fn is_first_edition() -> bool {
-    edition::get() == 1
-}
-
-/// Returns `body`. The first release planted a bug here, which the simulated host now does.
-#[deprecated = "it has no effect"]
-pub fn late<T>(_node: u64, body: T) -> T {
-    body
 }

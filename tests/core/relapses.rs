@@ -3,6 +3,7 @@
 //! runs still need the old behaviour.
 
 use bytes::Bytes;
+use tabraft::edition;
 use tabraft::kv::Refusal;
 use tabraft::node::{Config, ELECTION_TICKS, Input, Limits, Node, Output};
 use tabraft::sim::Sent;
@@ -17,9 +18,9 @@ use crate::steer::{CLUSTER, Steered, TICK_MS, origin, put, settings};
 /// Runs a sequence, which fails by a panic.
 fn holds(sequence: impl Fn()) {
     sequence();
-    tabraft::planted::go_back_to_first_edition(true);
+    edition::set(1);
     let before = std::panic::catch_unwind(std::panic::AssertUnwindSafe(&sequence));
-    tabraft::planted::go_back_to_first_edition(false);
+    edition::set(edition::CURRENT);
     assert!(before.is_err(), "the first builds pass this test, too");
 }
 

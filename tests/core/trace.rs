@@ -2,23 +2,31 @@
 //! names it.
 
 use proptest::prelude::*;
-use tabraft::check::trace::{Place, Promise, Trace, lines, nodes_in};
+use tabraft::check::trace::{Finding, Node, Place, Promise, Recording, lines};
 use tabraft::sim::campaign::Scenario;
 
-fn read(texts: &[&str]) -> Trace {
+/// What is wrong with a trace, the most important first, and its nodes after the last line.
+struct Judged {
+    findings: Vec<Finding>,
+    nodes: Vec<Node>,
+}
+
+fn read(texts: &[&str]) -> Judged {
     let names = (1..).zip(texts).map(|(n, _)| format!("{n}.log")).collect();
-    let mut trace = Trace::new(names);
-    for (place, line) in lines(texts) {
-        trace.read(place, line, &mut |_, _| {});
+    let recording = Recording::of(names, texts);
+    let verdict = recording.judge();
+    let mut replay = recording.replay(&verdict);
+    replay.by_ref().for_each(drop);
+    Judged {
+        findings: Vec::from_iter(verdict.violations.into_iter().map(|it| it.finding)),
+        nodes: replay.nodes().to_vec(),
     }
-    trace
 }
 
 /// The most important finding.
 fn first(text: &str) -> Option<(Promise, String)> {
-    let trace = read(&[text]);
-    let findings = trace.findings();
-    findings.first().map(|it| (it.promise, it.what.clone()))
+    let finding = read(&[text]).findings.into_iter().next()?;
+    Some((finding.promise, finding.what))
 }
 
 /// The simulator's checks see far more, so what they accept must be right here, too.
@@ -28,7 +36,7 @@ fn right_runs_have_no_findings() {
         let (outcome, written) = Scenario::of(seed).diary();
         assert_eq!(outcome.violation, None);
         let text = written.join("\n");
-        assert!(!nodes_in(&text).is_empty());
+        assert!(Recording::beginning_of(&text).is_run());
         assert_eq!(first(&text), None, "seed {seed}");
     }
 }
@@ -154,7 +162,7 @@ fn traces_of_known_libraries_are_read() {
         let node = &trace.nodes[1];
         let known = (node.name.as_str(), node.term, node.last, node.commit);
         assert_eq!(known, ("1", Some(2), Some(3), Some(2)), "{line}");
-        assert_eq!(trace.findings()[0].promise, Promise::ElectionSafety);
+        assert_eq!(trace.findings[0].promise, Promise::ElectionSafety);
     }
 }
 
@@ -169,7 +177,7 @@ fn logs_may_begin_after_a_snapshot_or_contain_only_what_changed() {
          {'id':1,'log':[{'index':3,'term':2},{'index':4,'term':2}],'commit':4}",
     ] {
         let trace = read(&[&lines.replace('\'', "\"")]);
-        assert_eq!(trace.findings(), Vec::<&_>::new(), "{lines}");
+        assert_eq!(trace.findings, [], "{lines}");
         let log = trace.nodes[0].log.as_ref().expect("it has a log");
         let terms = (3..=4).map(|index| log.at(index).map(|it| it.term));
         assert_eq!(
@@ -189,7 +197,7 @@ fn files_of_single_nodes_are_merged_by_time() {
     assert_eq!(order, [at(1, 0), at(1, 1), at(2, 1), at(3, 1), at(2, 0)]);
     let trace = read(&[one, two]);
     let what = "two leaders in term 1: node 2.log from 2.log line 2, node 1.log from 1.log line 2";
-    assert_eq!(trace.findings()[0].what, what);
+    assert_eq!(trace.findings[0].what, what);
 }
 
 /// What is inside of a cut object, or in a logger's own, isn't about another node.
@@ -305,7 +313,7 @@ fn other_texts_are_no_traces() {
         r#"{"process":0,"type":"invoke","f":"read","value":null}"#,
         r#"{"id":1,"name":"x"}"#,
     ] {
-        assert!(nodes_in(text).is_empty(), "{text}");
+        assert!(!Recording::beginning_of(text).is_run(), "{text}");
     }
 }
 

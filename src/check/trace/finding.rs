@@ -132,7 +132,6 @@ impl Promise {
 
 /// What a check looks for: a promise itself, or one of the rules of figure 2 that keep it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Rule {
     Keeps(Promise),
     MajorityVotes,
@@ -227,7 +226,6 @@ impl Rule {
 
 /// A finding, and the rule that it is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Violation {
     pub rule: Rule,
     pub finding: Finding,

@@ -23,7 +23,7 @@
 //!
 //! - `read` makes a [`Recording`] of the lines, and judges nothing
 //! - `state` judges the reports, `messages` the calls. `finding` names the rules, `verdict` the result
-//! - `replay` goes through the lines again, to show each `node` and its `log`; `stream` does so while they are read
+//! - `replay` goes through the lines again, to show each `node` and its `log`
 
 mod finding;
 mod log;
@@ -32,18 +32,14 @@ mod node;
 mod read;
 mod replay;
 mod state;
-mod stream;
 mod tail;
 mod verdict;
-
-use std::collections::BTreeSet;
 
 pub use self::finding::{Finding, Promise, Rule, Violation};
 pub use self::log::{Entry, Log};
 pub use self::node::{Call, CallKind, Fate, Message, Node, Role, Told, Vote};
 pub use self::read::Recording;
 pub use self::replay::Replay;
-pub use self::stream::Trace;
 pub use self::verdict::Verdict;
 
 /// A line of a file. Lines are counted from 1.
@@ -51,12 +47,6 @@ pub use self::verdict::Verdict;
 pub struct Place {
     pub line: u32,
     pub file: u32,
-}
-
-/// The nodes that the beginning of a text is about. It is empty if the text isn't a trace, and contains an empty name if
-/// lines don't name their node.
-pub fn nodes_in(text: &str) -> BTreeSet<String> {
-    Recording::beginning_of(text).authors()
 }
 
 /// The lines of all files of a run. If there are several, they are in order of the times in them.

@@ -75,7 +75,6 @@ pub enum Fate {
 
 /// What a call between two nodes asks, and how it was answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Call {
     pub kind: CallKind,
     pub term: u64,
@@ -86,7 +85,6 @@ pub struct Call {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum CallKind {
     PreVote,
     Vote,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use tabraft::check::edn;
-use tabraft::check::trace::nodes_in;
+use tabraft::check::trace::Recording;
 use tabraft::frame::{self, Kind};
 use tabraft::kv::Op;
 use tabraft::node::{Config, Input, Limits, Node, Output};
@@ -186,7 +186,7 @@ pub fn is_read(target: &str, bytes: &[u8]) -> bool {
         "snapshot" => Snapshot::decode(&sealed(Kind::Snapshot, bytes)).is_ok(),
         "backup" => Snapshot::decode_backup(&sealed(Kind::Backup, bytes)).is_ok(),
         "parameters" => true,
-        "trace" => !nodes_in(&String::from_utf8_lossy(bytes)).is_empty(),
+        "trace" => Recording::beginning_of(&String::from_utf8_lossy(bytes)).is_run(),
         "history" => edn::read(&String::from_utf8_lossy(bytes)).is_ok(),
         _ => !parts.is_empty() && parts.iter().all(|(flags, part)| decodes(*flags, part)),
     }

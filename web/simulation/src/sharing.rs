@@ -154,7 +154,7 @@ fn is_time(ms: f64) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use tabraft::planted;
+    use tabraft::edition;
 
     use super::*;
     use crate::stage::tests::{run, stage};
@@ -183,11 +183,11 @@ mod tests {
         let file = include_bytes!("../../../tests/released/f323a4e/simulated.tbrf");
         let mut one = stage();
         assert_eq!(one.load(file), Ok(()));
-        assert!(planted::is_first_edition());
+        assert_eq!(edition::get(), 1);
         // It can be saved again, and another run is not affected.
         let again = one.save().expect("a run");
         let mut other = stage();
-        assert!(!planted::is_first_edition());
+        assert_eq!(edition::get(), edition::CURRENT);
         assert_eq!(other.load(&again), Ok(()));
         assert_eq!(other.world.story.hash(), one.world.story.hash());
     }

@@ -11,7 +11,7 @@ use model::settings::{self, Settings};
 use tabraft::check::edn;
 use tabraft::check::linear::check;
 use tabraft::check::text;
-use tabraft::check::trace::{Recording, Trace, lines};
+use tabraft::check::trace::Recording;
 use tabraft::frame::{self, Kind};
 use tabraft::node::{Config, Input, Limits, Node, Output};
 use tabraft::wal::{self, Record, Snapshot, Tables, WriteBatch};
@@ -309,14 +309,6 @@ pub fn trace(data: &[u8]) {
         return;
     };
     for texts in [&[&*text][..], &[&*text, &*text]] {
-        let mut trace = Trace::new(vec!["1".to_owned(); texts.len()]);
-        let mut told = 0;
-        for (place, line) in lines(texts) {
-            trace.read(place, line, &mut |_, _| told += 1);
-        }
-        assert_eq!(trace.reports, told);
-        trace.findings();
-        trace.remarks();
         let recording = Recording::of(vec!["1".to_owned(); texts.len()], texts);
         let verdict = recording.judge();
         let mut replay = recording.replay(&verdict);

@@ -59,7 +59,7 @@ impl Reader<'_> {
                 (MessageKind::Append, entries_label(first, last), "ok")
             }
             (CallKind::Append, None) => (MessageKind::Heartbeat, "heartbeat".to_owned(), "here"),
-            _ => (MessageKind::Other, "snapshot".to_owned(), "ok"),
+            (CallKind::Snapshot, _) => (MessageKind::Other, "snapshot".to_owned(), "ok"),
         };
         let label = agrees.map_or(request, |agrees| if agrees { yes } else { "no" }.to_owned());
         Message {
