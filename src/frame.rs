@@ -86,9 +86,12 @@ pub enum FrameError {
     Magic,
     #[error("the frame is of kind {found}, not {wanted}")]
     Kind { found: u8, wanted: u8 },
-    /// The frame is intact, but this build can't read it.
+    /// The frame is intact and comes from a newer build. Don't treat such data as damaged or lost.
     #[error("the frame has format version {found}; this build reads version {wanted}")]
-    Version { found: u8, wanted: u8 },
+    Newer { found: u8, wanted: u8 },
+    /// The frame is intact, but has an earlier format that this build doesn't read.
+    #[error("the frame has format version {found}; this build reads version {wanted}")]
+    Older { found: u8, wanted: u8 },
     #[error("the payload claims {found} bytes; {max} is the most")]
     TooLarge { found: usize, max: usize },
     #[error("the checksum does not match")]
@@ -98,9 +101,12 @@ pub enum FrameError {
 }
 
 impl FrameError {
-    /// Whether the frame is intact and comes from a newer build. Don't treat such data as damaged or lost.
-    pub fn is_newer(&self) -> bool {
-        matches!(self, Self::Version { found, wanted } if found > wanted)
+    fn of_version(found: u8, wanted: u8) -> Self {
+        if found > wanted {
+            Self::Newer { found, wanted }
+        } else {
+            Self::Older { found, wanted }
+        }
     }
 }
 
@@ -139,7 +145,7 @@ pub fn open(kind: Kind, bytes: &[u8]) -> Result<&[u8], FrameError> {
     let payload = open_any_version(kind, bytes)?;
     let (found, wanted) = (bytes[VERSION_OFFSET], kind.version());
     if !(kind.oldest_version()..=wanted).contains(&found) {
-        return Err(FrameError::Version { found, wanted });
+        return Err(FrameError::of_version(found, wanted));
     }
     Ok(payload)
 }
@@ -216,7 +222,7 @@ pub fn decode_version<T: serde::de::DeserializeOwned>(
     let payload = open_any_version(kind, bytes)?;
     match bytes[VERSION_OFFSET] {
         found if found == wanted => decode_payload(payload),
-        found => Err(FrameError::Version { found, wanted }),
+        found => Err(FrameError::of_version(found, wanted)),
     }
 }
 

@@ -352,7 +352,9 @@ impl Node {
         match input {
             Input::Tick => self.on_tick(),
             Input::Receive(envelope) => self.on_envelope(envelope),
-            Input::Garbage(FrameError::Version { .. }) => self.dropped.foreign += 1,
+            Input::Garbage(FrameError::Newer { .. } | FrameError::Older { .. }) => {
+                self.dropped.foreign += 1
+            }
             Input::Garbage(_) => self.dropped.garbage += 1,
             Input::Persisted(seq) => self.on_persisted(seq),
             Input::Configure(limits) => {

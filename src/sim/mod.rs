@@ -307,7 +307,7 @@ impl World {
             }
             (Address::Node(id), Err(error)) => {
                 self.faults.count(match error {
-                    FrameError::Version { .. } => Fault::ForeignVersion,
+                    FrameError::Newer { .. } | FrameError::Older { .. } => Fault::ForeignVersion,
                     _ => Fault::Corruption,
                 });
                 self.input(id, Input::Garbage(error));

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use super::record::{HardState, Record};
 use super::replay::{Damage, Extent};
+use crate::frame::FrameError;
 use crate::wire::{ClusterId, LogEntry, NodeId};
 
 /// The log as of the last record that was added.
@@ -28,7 +29,10 @@ impl Log {
         seq: u64,
         bytes: &[u8],
     ) -> Result<(), Damage> {
-        let record = Record::decode(bytes).map_err(|cause| Damage::Record { seq, cause })?;
+        let record = Record::decode(bytes).map_err(|cause| match cause {
+            FrameError::Newer { found, wanted } => Damage::Newer { found, wanted },
+            cause => Damage::Record { seq, cause },
+        })?;
         if (record.cluster, record.node) != (cluster, node) {
             return Err(Damage::Foreign {
                 seq,

@@ -28,19 +28,19 @@ impl Tables {
     /// # Errors
     /// The first row that is intact and has a newer format version.
     pub fn check_versions(&self) -> Result<(), Damage> {
-        let find_newer = |kind: Kind, rows: &[(u64, Vec<u8>)]| {
-            rows.iter()
-                .filter(|(_, bytes)| bytes.get(VERSION_OFFSET) > Some(&kind.version()))
-                .filter_map(|(key, bytes)| Some((*key, frame::open(kind, bytes).err()?)))
-                .find(|(_, cause)| cause.is_newer())
-        };
-        if let Some((seq, cause)) = find_newer(Kind::Record, &self.records) {
-            return Err(Damage::Record { seq, cause });
+        for (kind, rows) in [
+            (Kind::Record, &self.records),
+            (Kind::Snapshot, &self.snapshots),
+        ] {
+            for (_, bytes) in rows {
+                if bytes.get(VERSION_OFFSET) > Some(&kind.version())
+                    && let Err(FrameError::Newer { found, wanted }) = frame::open(kind, bytes)
+                {
+                    return Err(Damage::Newer { found, wanted });
+                }
+            }
         }
-        match find_newer(Kind::Snapshot, &self.snapshots) {
-            Some((index, cause)) => Err(Damage::Snapshot { index, cause }),
-            None => Ok(()),
-        }
+        Ok(())
     }
 
     /// Applies a batch as a transaction would. This makes the tables a disk in memory.
@@ -140,11 +140,14 @@ impl Extent {
 }
 
 /// Why a node can't start from its disk. The disk remains unchanged.
-///
-/// Check [`Damage::is_newer`] before you replace the node: then nothing is damaged.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Damage {
-    #[error("WAL record {seq} {}: {cause}", verdict(.cause))]
+    /// Nothing is damaged, so don't replace the node. A newer build can still start it.
+    #[error(
+        "the disk comes from a newer build: it has format version {found}, and this build reads version {wanted}"
+    )]
+    Newer { found: u8, wanted: u8 },
+    #[error("WAL record {seq} is damaged: {cause}")]
     Record { seq: u64, cause: FrameError },
     #[error("WAL record {seq} is missing")]
     MissingRecord { seq: u64 },
@@ -157,9 +160,7 @@ pub enum Damage {
     #[error("WAL record {seq} does not continue the log: {what}")]
     Inconsistent { seq: u64, what: &'static str },
     #[error(
-        "the snapshot at index {index} {} ({cause}){}",
-        verdict(.cause),
-        if .cause.is_newer() { "" } else { " and the log does not reach back far enough to do without it" }
+        "the snapshot at index {index} is damaged ({cause}) and the log does not reach back far enough to do without it"
     )]
     Snapshot { index: u64, cause: FrameError },
     #[error(
@@ -168,21 +169,6 @@ pub enum Damage {
     MissingSnapshot { index: u64 },
     #[error("there are records but no snapshot")]
     NoSnapshot,
-}
-
-impl Damage {
-    /// Whether the row is intact and comes from a newer build, which can still start the node.
-    pub fn is_newer(&self) -> bool {
-        matches!(self, Self::Record { cause, .. } | Self::Snapshot { cause, .. } if cause.is_newer())
-    }
-}
-
-fn verdict(cause: &FrameError) -> &'static str {
-    if cause.is_newer() {
-        "comes from a newer build"
-    } else {
-        "is damaged"
-    }
 }
 
 /// Recovers a node's state from its disk.

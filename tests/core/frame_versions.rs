@@ -69,7 +69,7 @@ fn each_kind_tells_a_newer_version_from_a_damaged_one() {
         assert_eq!(open(&intact), None, "{kind:?}");
         let (found, wanted) = (kind.version() + 1, kind.version());
         let newer = frame::encode_version(kind, found, &"another layout");
-        assert_eq!(open(&newer), Some(FrameError::Version { found, wanted }));
+        assert_eq!(open(&newer), Some(FrameError::Newer { found, wanted }));
         for bit in 0..8 {
             let mut flipped = intact.clone();
             flipped[VERSION_OFFSET] ^= 1 << bit;
@@ -93,7 +93,7 @@ fn the_archives_head_tells_a_newer_version_from_a_damaged_one() {
     flip_version(&mut flipped);
     assert!(matches!(
         Head::decode(&newer),
-        Err(FrameError::Version { .. })
+        Err(FrameError::Newer { .. })
     ));
     assert_eq!(Head::decode(&flipped), Ok(None));
 }
@@ -108,11 +108,7 @@ fn refusal(tables: &Tables) -> Damage {
 }
 
 fn assert_is_newer(damage: &Damage) {
-    let words = damage.to_string();
-    assert!(
-        words.contains("newer") && !words.contains("damaged"),
-        "{words}"
-    );
+    assert!(matches!(damage, Damage::Newer { .. }), "{damage}");
 }
 
 #[test]

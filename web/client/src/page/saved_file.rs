@@ -108,12 +108,12 @@ pub fn bad_file(kind: Kind, error: &FrameError, size: f64) -> ApiError {
             kind_in_words(kind as u8),
             where_to_open(*found)
         ),
-        FrameError::Version { found, wanted } if error.is_newer() => format!(
+        FrameError::Newer { found, wanted } => format!(
             "The file was made by a newer version of tabraft (format {found}, not {wanted}). \
              To update, close all tabs of this site and open it again."
         ),
-        FrameError::Version { found, wanted } => {
-            format!("The file has format {found}, and this build reads format {wanted} only.")
+        FrameError::Older { found, .. } => {
+            format!("The file has format {found}, which this version of tabraft can't read.")
         }
         FrameError::Short { wanted, .. } => {
             format!("The file is cut short: it has {size} of {wanted} bytes.")

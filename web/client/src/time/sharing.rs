@@ -132,7 +132,7 @@ async fn run_in(text: &str) -> Option<Vec<u8>> {
     let is_run = |bytes: &Vec<u8>| {
         frame::open(Kind::Simulation, bytes)
             .err()
-            .is_none_or(|error| error.is_newer())
+            .is_none_or(|error| matches!(error, frame::FrameError::Newer { .. }))
     };
     let bytes = BASE64.decode(text).ok()?;
     // The first links weren't compressed.

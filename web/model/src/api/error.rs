@@ -60,7 +60,7 @@ impl ApiError {
 
     /// The error for a disk that can't be replayed.
     pub fn unreadable_disk(node: u64, damage: &Damage) -> Self {
-        if damage.is_newer() {
+        if matches!(damage, Damage::Newer { .. }) {
             return Self::newer_data(&format!("node {node}'s disk"));
         }
         Self::new(

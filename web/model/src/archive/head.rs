@@ -45,7 +45,10 @@ impl Head {
     /// If they are intact, but in an unknown format. Such an archive isn't lost, and must stay as it is.
     pub fn decode(bytes: &[u8]) -> Result<Option<Self>, FrameError> {
         match frame::decode_version(Kind::Record, VERSION, bytes) {
-            Err(error @ (FrameError::Version { .. } | FrameError::Contents)) => Err(error),
+            Err(
+                error
+                @ (FrameError::Newer { .. } | FrameError::Older { .. } | FrameError::Contents),
+            ) => Err(error),
             result => Ok(result.ok()),
         }
     }

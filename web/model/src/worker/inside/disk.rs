@@ -216,7 +216,7 @@ impl From<wal::Damage> for Damage {
 impl RecordRow {
     pub fn decode(seq: u64, bytes: &[u8], to_index: Option<u64>) -> Self {
         let record = Record::decode(bytes);
-        let is_newer = record.as_ref().is_err_and(FrameError::is_newer);
+        let is_newer = matches!(record, Err(FrameError::Newer { .. }));
         let (content, damage) = match record {
             Ok(record) if record.seq != seq => (
                 None,
@@ -274,7 +274,7 @@ impl SnapshotRow {
             Err(error) => Self {
                 bytes: bytes.len() as u64,
                 damage: Some(error.to_string()),
-                is_newer: error.is_newer(),
+                is_newer: matches!(error, FrameError::Newer { .. }),
                 ..Self::unread(index)
             },
         }
