@@ -53,13 +53,13 @@ impl Kind {
         }
     }
 
-    /// The oldest format version that this build can read.
-    pub const fn oldest_version(self) -> u8 {
-        match self {
-            Kind::Run => 2,
-            Kind::Simulation => 1,
-            other => other.version(),
-        }
+    /// Whether this build reads a format version. Stored data is read in every version that a released build wrote.
+    const fn reads(self, version: u8) -> bool {
+        version == self.version()
+            || matches!(
+                (self, version),
+                (Kind::Run, 3..=7) | (Kind::Simulation, 1 | 2 | 4)
+            )
     }
 
     /// Maximum payload size in bytes. A larger length is refused before any memory is allocated.
@@ -144,7 +144,7 @@ fn seal_version<E>(
 pub fn open(kind: Kind, bytes: &[u8]) -> Result<&[u8], FrameError> {
     let payload = open_any_version(kind, bytes)?;
     let (found, wanted) = (bytes[VERSION_OFFSET], kind.version());
-    if !(kind.oldest_version()..=wanted).contains(&found) {
+    if !kind.reads(found) {
         return Err(FrameError::of_version(found, wanted));
     }
     Ok(payload)

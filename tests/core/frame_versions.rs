@@ -83,6 +83,18 @@ fn each_kind_tells_a_newer_version_from_a_damaged_one() {
 }
 
 #[test]
+fn versions_that_no_released_build_wrote_are_refused() {
+    for (kind, found) in [(Kind::Run, 2), (Kind::Simulation, 3)] {
+        let bytes = frame::encode_version(kind, found, &"another layout");
+        let wanted = kind.version();
+        assert_eq!(
+            frame::open(kind, &bytes),
+            Err(FrameError::Older { found, wanted })
+        );
+    }
+}
+
+#[test]
 fn the_archives_head_tells_a_newer_version_from_a_damaged_one() {
     let head = Head {
         fill: (1, 2, 3),

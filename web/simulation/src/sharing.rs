@@ -89,7 +89,6 @@ fn decode(bytes: &[u8]) -> Result<Image, FrameError> {
     let added = match bytes[frame::VERSION_OFFSET] {
         1 => frame::encode(Kind::Simulation, &(volatile, rules_logs_leaders, edition)),
         2 => frame::encode(Kind::Simulation, &(volatile, rules_logs_leaders)),
-        3 => frame::encode(Kind::Simulation, &volatile),
         4 => frame::encode(Kind::Simulation, &candidates),
         _ => return frame::decode(Kind::Simulation, bytes),
     };

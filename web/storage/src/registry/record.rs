@@ -21,7 +21,6 @@ pub use model::cluster::state::{ArchiveRecord, ClusterRecord};
 pub(crate) const META: &str = "meta";
 pub(crate) const STORES: &[&str] = &[META];
 const RECORD: &str = "cluster";
-/// Version 1 had only the identity, the members and `complete`, because no other ids were ever used.
 const VERSION: u32 = 2;
 /// Builds that know no archive must refuse a cluster that has one, or it would fall behind.
 const ARCHIVE_VERSION: u32 = 3;
@@ -43,19 +42,13 @@ struct Stored {
     version: u32,
     identity: String,
     members: Vec<NodeId>,
-    #[serde(default)]
     joining: Vec<NodeId>,
-    #[serde(default)]
     removed: Vec<NodeId>,
-    #[serde(default)]
     stopped: Vec<NodeId>,
     #[serde(default)]
     unconfirmed: Vec<NodeId>,
-    #[serde(default)]
     removals: Vec<Removal>,
-    #[serde(default)]
     next_id: NodeId,
-    #[serde(default)]
     restoring: bool,
     complete: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -103,16 +96,15 @@ impl From<&ClusterRecord> for Stored {
 
 impl Stored {
     fn record(self) -> Result<ClusterRecord, RegistryError> {
-        if !(1..=ARCHIVE_VERSION).contains(&self.version) {
+        if !(VERSION..=ARCHIVE_VERSION).contains(&self.version) {
             let found = self.version;
             return Err(RegistryError::Unreadable(format!(
-                "it has version {found} and this build reads versions up to {ARCHIVE_VERSION}"
+                "it has version {found} and this build reads versions {VERSION} to {ARCHIVE_VERSION}"
             )));
         }
         let identity = u64::from_str_radix(&self.identity, 16)
             .map_err(|_| RegistryError::Unreadable("its identity is not a number".into()))?;
         let removals: BTreeMap<_, _> = self.removals.iter().map(|r| (r.id, r.index)).collect();
-        let largest = self.members.iter().max().copied().unwrap_or(0);
         Ok(ClusterRecord {
             identity,
             members: sorted(self.members),
@@ -121,10 +113,7 @@ impl Stored {
             stopped: sorted(self.stopped),
             unconfirmed: sorted(self.unconfirmed),
             removals,
-            next_id: match self.next_id {
-                0 => largest.saturating_add(1),
-                next => next,
-            },
+            next_id: self.next_id,
             restoring: self.restoring,
             complete: self.complete,
             archive: self.archive,

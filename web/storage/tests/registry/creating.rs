@@ -102,7 +102,7 @@ async fn a_record_of_a_newer_build_is_left_alone() {
     let cluster = fresh("newer");
     leave(
         &cluster,
-        &half_made().replace("\"version\": 1", "\"version\": 99"),
+        &half_made().replace("\"version\": 2", "\"version\": 99"),
     )
     .await;
     let error = registry::open_or_create(&cluster, 3, false, Durability::Strict).await;

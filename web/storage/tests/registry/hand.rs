@@ -64,7 +64,8 @@ pub async fn leave(cluster: &str, record: &str) {
 
 pub fn half_made() -> String {
     format!(
-        r#"{{"version": 1, "identity": "{IDENTITY:016x}", "members": [1, 2, 3], "complete": false}}"#
+        r#"{{"version": 2, "identity": "{IDENTITY:016x}", "members": [1, 2, 3], "joining": [], "removed": [],
+             "stopped": [], "removals": [], "nextId": 4, "restoring": false, "complete": false}}"#
     )
 }
 

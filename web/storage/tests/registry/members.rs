@@ -337,8 +337,8 @@ async fn what_tabs_note_at_once_is_all_noted() {
 }
 
 #[wasm_bindgen_test]
-async fn a_record_of_the_first_version_is_gone_on_from() {
-    let cluster = fresh("version-1");
+async fn a_record_of_the_first_release_is_gone_on_from() {
+    let cluster = fresh("first-release");
     let complete = half_made().replace("\"complete\": false", "\"complete\": true");
     leave(&cluster, &complete).await;
     let found = ClusterRecord {

@@ -50,8 +50,8 @@ async fn interrupted(test: &str, done: u64) -> String {
     leave(
         &cluster,
         &format!(
-            r#"{{"version": 2, "identity": "{IDENTITY:016x}", "members": [1, 2, 3], "nextId": 4,
-                 "restoring": true, "complete": false}}"#
+            r#"{{"version": 2, "identity": "{IDENTITY:016x}", "members": [1, 2, 3], "joining": [], "removed": [],
+                 "stopped": [], "removals": [], "nextId": 4, "restoring": true, "complete": false}}"#
         ),
     )
     .await;

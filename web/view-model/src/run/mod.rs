@@ -28,9 +28,7 @@ use self::encoding::{Once, clip, in_order, is_moment, is_text};
 use self::old_commands::CommandsV5;
 use self::old_facts::PointV6;
 use self::old_points::PointV5;
-use self::old_versions::{
-    NodeV2, NodeV3, NodeV4, VERSION_2, VERSION_3, VERSION_4, VERSION_5, VERSION_6, VERSION_7,
-};
+use self::old_versions::{NodeV3, NodeV4, VERSION_3, VERSION_4, VERSION_5, VERSION_6, VERSION_7};
 use self::saved_readings::Image as ReadingsImage;
 use self::trace::Verdict;
 use crate::history::commands::{COMMANDS_MAX, KnownCommands};
@@ -193,7 +191,6 @@ impl Run {
         let mut disk_faults = Vec::<DiskFault>::new();
         let alone = |image| (image, Vec::new(), Vec::new(), Vec::new());
         let (mut image, points, commands, places): Payload = match bytes.get(VERSION_OFFSET) {
-            Some(&VERSION_2) => alone(frame::decode::<Image<NodeV2>>(Kind::Run, bytes)?.upgrade()),
             Some(&VERSION_3) => alone(frame::decode::<Image<NodeV3>>(Kind::Run, bytes)?.upgrade()),
             Some(&VERSION_4) => alone(frame::decode::<Image<NodeV4>>(Kind::Run, bytes)?.upgrade()),
             Some(&VERSION_5) => {

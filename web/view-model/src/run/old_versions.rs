@@ -4,7 +4,6 @@ use serde::Deserialize;
 
 use model::{NodeStatus, Progress, Role, State};
 
-pub const VERSION_2: u8 = 2;
 pub const VERSION_3: u8 = 3;
 /// Version 4 has neither points nor commands. Up to this version, the diagram therefore has no arrows, and the page
 /// infers each node's lane from its statuses.
@@ -17,13 +16,9 @@ pub const VERSION_6: u8 = 6;
 /// Up to version 7, only the list of events shows injected disk faults.
 pub const VERSION_7: u8 = 7;
 
-/// Version 2 has neither the tab nor an error code.
+/// Version 3 has no error code. The string is the node's tab: postcard writes fields one after another, however they are nested.
 #[derive(Deserialize)]
-pub struct NodeV2(#[serde(with = "Fields")] NodeStatus);
-
-/// Version 3 adds the tab. Postcard writes fields one after another, however they are nested.
-#[derive(Deserialize)]
-pub struct NodeV3(NodeV2, String);
+pub struct NodeV3(#[serde(with = "Fields")] NodeStatus, String);
 
 /// Versions 4 to 6 add the error code.
 #[derive(Deserialize)]
@@ -77,21 +72,13 @@ struct Fields {
     disk_fault: model::DiskFault,
 }
 
-impl From<NodeV2> for NodeStatus {
-    fn from(NodeV2(node): NodeV2) -> Self {
-        Self {
-            removed: node.problem.contains("was removed"),
-            ..with_code(node)
-        }
-    }
-}
-
 impl From<NodeV3> for NodeStatus {
     fn from(NodeV3(node, tab): NodeV3) -> Self {
         Self {
             on_device: tab.starts_with("device "),
             tab,
-            ..node.into()
+            removed: node.problem.contains("was removed"),
+            ..with_code(node)
         }
     }
 }

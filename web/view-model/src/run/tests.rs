@@ -286,11 +286,10 @@ fn the_format_is_that_of_its_version() {
     assert_eq!((bytes.len(), checksum), (1_029, 1_655_135_022));
 }
 
-/// The same history, saved by builds that wrote versions 2 to 4.
+/// The same history, saved by builds that wrote versions 3 and 4.
 #[test]
 fn older_runs_are_opened() {
-    let saved: [(u8, &[u8]); 3] = [
-        (VERSION_2, include_bytes!("run_2.tbrf")),
+    let saved: [(u8, &[u8]); 2] = [
         (VERSION_3, include_bytes!("run_3.tbrf")),
         (VERSION_4, include_bytes!("run_4.tbrf")),
     ];
