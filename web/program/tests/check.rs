@@ -67,10 +67,6 @@ fn every_usual_way_to_save_a_history_works() {
             "UTF-16, the other order",
             utf16(&format!("\u{feff}{LINEARIZABLE}"), u16::to_be_bytes),
         ),
-        (
-            "UTF-16 without a mark",
-            utf16(LINEARIZABLE, u16::to_le_bytes),
-        ),
         ("a vector", vector.clone().into()),
         (
             "a list",
@@ -110,7 +106,9 @@ fn wrong_files_get_a_clear_error() {
     let twice = LINEARIZABLE.replacen(":process 1", ":process 0", 1);
     let cut = &LINEARIZABLE[..LINEARIZABLE.len() - 20];
     let deep = "[".repeat(100_000) + ":invoke";
+    let unmarked = utf16(LINEARIZABLE, u16::to_le_bytes);
     let wrong: Vec<(&[u8], &str)> = vec![
+        (&unmarked, "it contains NUL bytes. It may be UTF-16"),
         (b"", "there are no operations in it"),
         (b"; nothing\n", "there are no operations in it"),
         (b"\x89PNG\r\n\x1a\n\xff\xff", "it isn't text in UTF-8"),

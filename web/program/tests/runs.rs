@@ -148,7 +148,7 @@ fn no_way_to_write_a_line_hides_a_second_leader() {
         states.map(line).collect::<String>()
     };
     let named = |it: &str| it.replace("\"id\"", "\"name\":\"raft\",\"node\"");
-    let files: [Vec<u8>; 12] = [
+    let files: [Vec<u8>; 11] = [
         format!(
             "{ONE}\n{}",
             TWO.replace("\"leader\"", "{\"Leader\":{\"next\":[]}}")
@@ -161,12 +161,7 @@ fn no_way_to_write_a_line_hides_a_second_leader() {
         format!("{ONE}\n{{id: 2, state: 'leader', currentTerm: 1}}").into(),
         format!("{ONE}\n{}", TWO.replace(',', ",\n  ")).into(),
         format!("{}{TWO}", ONE.repeat(100)).into(),
-        [format!("{ONE}\r\n").into(), utf16(&format!("{TWO}\r\n"))].concat(),
-        [
-            utf16(&format!("\u{feff}{ONE}\r\n")),
-            format!("{TWO}\n").into(),
-        ]
-        .concat(),
+        utf16(&format!("\u{feff}{ONE}\r\n\u{feff}{TWO}\r\n")),
         format!("{}\n{}", named(ONE), named(TWO)).into(),
         (node(1, [1, 2, 5]) + &node(2, [1, 3, 4])).into(),
     ];
@@ -177,6 +172,20 @@ fn no_way_to_write_a_line_hides_a_second_leader() {
             "{}: {said}",
             String::from_utf8_lossy(&file)
         );
+    }
+}
+
+/// The first part alone would break no promise.
+#[test]
+fn a_file_that_mixes_encodings_gets_no_verdict() {
+    let marked = utf16(&format!("\u{feff}{ONE}\r\n"));
+    for parts in [
+        [format!("{ONE}\r\n").into(), utf16(&format!("{TWO}\r\n"))],
+        [marked.clone(), format!("{TWO}\n").into()],
+        [marked, format!("{TWO}\r\n").into()],
+    ] {
+        let (status, said) = check(&[&parts.concat()]);
+        assert!(status == 2 && said.contains("encoding"), "{said}");
     }
 }
 

@@ -21,8 +21,8 @@ const IN_STORE: [&str; 5] = [
     "current",
 ];
 
-/// Reads a file that people, browsers or Windows have saved: as UTF-8, or as UTF-16 in either order,
-/// compressed or not. A folder of Jepsen's store stands for the history in it.
+/// Reads a file that people, browsers or Windows have saved, compressed or not.
+/// A folder of Jepsen's store stands for the history in it.
 pub fn text_of(path: &Path) -> Result<String> {
     let path = inside(path)?;
     let mut source: Box<dyn Read> = match path.to_str() {
@@ -36,13 +36,10 @@ pub fn text_of(path: &Path) -> Result<String> {
     match decode(&bytes, false) {
         Ok(Cow::Borrowed(text)) if text.len() == bytes.len() => Ok(String::from_utf8(bytes)?),
         Ok(text) => Ok(text.into_owned()),
-        Err(encoding) => {
+        Err(error) => {
             // A trace of a program may contain anything between its objects.
-            let text = decode(&bytes, true).unwrap_or_default();
-            ensure!(
-                Recording::beginning_of(&text).is_run(),
-                "it isn't text in {encoding}"
-            );
+            let text = decode(&bytes, true)?;
+            ensure!(Recording::beginning_of(&text).is_run(), error);
             Ok(text.into_owned())
         }
     }

@@ -1,5 +1,6 @@
 //! Opens the runs of other programs, also while they go on.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use gloo_timers::future::TimeoutFuture;
@@ -26,6 +27,10 @@ const LINES_AT_ONCE: usize = 64;
 /// How often a program that still runs is asked for more, in milliseconds.
 const FOLLOW_MS: f64 = 300.0;
 
+fn decode<'a>(name: &str, bytes: &'a [u8]) -> Result<Cow<'a, str>, String> {
+    text::decode(bytes, true).map_err(|error| format!("{name} can't be read: {error}."))
+}
+
 impl Player {
     /// Reads the run of another program, and gives the page turns meanwhile.
     pub(super) async fn read_trace(self, files: Vec<(String, Vec<u8>)>) -> Result<(), String> {
@@ -40,13 +45,12 @@ impl Player {
             names.push(name);
         }
         let name = names.join(", ");
-        let mut recording = Recording::new(names);
+        let mut recording = Recording::new(names.clone());
         {
-            let texts: Vec<_> = contents
-                .iter()
-                .map(|bytes| text::decode(bytes, true))
-                .collect();
-            let texts: Vec<&str> = texts.iter().flatten().map(AsRef::as_ref).collect();
+            let texts = names.iter().zip(&contents);
+            let texts = texts.map(|(name, bytes)| decode(name, bytes));
+            let texts = texts.collect::<Result<Vec<_>, _>>()?;
+            let texts: Vec<&str> = texts.iter().map(AsRef::as_ref).collect();
             if !texts
                 .iter()
                 .any(|text| Recording::beginning_of(text).is_run())
@@ -157,7 +161,7 @@ impl Player {
                 false => rest.len(),
             };
             let began_ms = clock::ticking_ms();
-            for text in String::from_utf8_lossy(&rest[..end]).lines() {
+            for text in decode(&name(path), &rest[..end])?.lines() {
                 line += 1;
                 recording.read(Place { line, file: 0 }, text);
             }
