@@ -15,9 +15,10 @@
 //! A frame is either intact or an error: neither the version nor the payload is read before the
 //! checksum has been verified. CRC-32 detects every single flipped bit and every burst of up to 32 bits.
 
-use thiserror::Error;
+use std::sync::LazyLock;
 
-use crate::crc32::crc32;
+use crc::{CRC_32_ISO_HDLC, Crc, Table};
+use thiserror::Error;
 
 const MAGIC: [u8; 4] = *b"TBRF";
 pub(crate) const HEADER: usize = 16;
@@ -187,7 +188,14 @@ fn open_any_version(kind: Kind, bytes: &[u8]) -> Result<&[u8], FrameError> {
 }
 
 fn checksum(frame: &[u8]) -> u32 {
-    crc32(&[&frame[..12], &frame[HEADER..]])
+    // As a constant, the tables would add 16 KiB that can't be compressed to each wasm module. A single table is
+    // three to five times slower.
+    static CRC: LazyLock<Crc<u32, Table<16>>> =
+        LazyLock::new(|| Crc::<u32, Table<16>>::new(&CRC_32_ISO_HDLC));
+    let mut digest = CRC.digest();
+    digest.update(&frame[..12]);
+    digest.update(&frame[HEADER..]);
+    digest.finalize()
 }
 
 fn le_u32(bytes: &[u8], at: usize) -> u32 {

@@ -67,7 +67,6 @@
 
 pub mod check;
 pub mod client;
-mod crc32;
 #[doc(hidden)]
 pub mod decimal;
 pub mod edition;
