@@ -8,7 +8,6 @@ pub mod labels;
 pub mod layers;
 pub mod merged;
 mod rules;
-pub mod spelling;
 mod table;
 mod target;
 #[cfg(test)]

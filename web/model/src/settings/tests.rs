@@ -202,19 +202,6 @@ fn slips_in_our_own_names_are_named() {
 }
 
 #[test]
-fn edits_are_counted() {
-    for (one, other, count) in [
-        ("", "ab", 2),
-        ("abc", "abc", 0),
-        ("lerner", "learner", 1),
-        ("noeds", "nodes", 1),
-    ] {
-        let edits = (spelling::edits(one, other), spelling::edits(other, one));
-        assert_eq!(edits, (count, count), "{one} {other}");
-    }
-}
-
-#[test]
 fn endpoints_are_listed_once_and_without_a_slash() {
     let given = "http://127.0.0.1:2379/, https://b.example,http://127.0.0.1:2379,http://[::1]:1";
     let (settings, notices) = read(&[("engine", "etcd"), ("endpoints", given)]);

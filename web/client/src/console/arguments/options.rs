@@ -5,7 +5,7 @@ use wasm_bindgen::{JsCast, JsValue};
 
 use super::Arguments;
 use model::ApiError;
-use model::settings::spelling::edits;
+use strsim::osa_distance;
 
 /// For calls that do something and accept a timeout.
 pub const TIMED: &[&str] = &["timeoutMs"];
@@ -62,7 +62,11 @@ fn nearest<'a>(name: &str, names: &[&'a str]) -> Option<&'a str> {
     let distance = |known: &str| {
         let known = known.to_ascii_lowercase();
         let begins = name.len() > 2 && (known.starts_with(&name) || name.starts_with(&known));
-        let differing = if begins { 1 } else { edits(&name, &known) };
+        let differing = if begins {
+            1
+        } else {
+            osa_distance(&name, &known)
+        };
         (differing * 3 <= known.len().max(6)).then_some(differing)
     };
     let near = names.iter().filter_map(|it| Some((distance(it)?, *it)));
