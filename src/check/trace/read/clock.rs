@@ -1,8 +1,11 @@
 //! Reads the times that programs write.
 
+use jiff::civil::{Date, date};
+use jiff::fmt::strtime::BrokenDownTime;
+
 use crate::decimal;
 
-const DAY_S: f64 = 86_400.0;
+const EPOCH: Date = date(1970, 1, 1);
 
 /// Milliseconds since the Unix epoch, since the program began or since midnight, whichever the text says. A small number
 /// is in seconds; larger ones can only be the present in a smaller unit.
@@ -20,36 +23,19 @@ pub fn time_ms(text: &str) -> Option<f64> {
 /// Reads "2026-01-31T12:00:00.5Z", "2026/01/31 12:00:00.5" or "12:00:00.5". All nodes should use the same time zone, so
 /// it is left out.
 fn written_ms(text: &str) -> Option<f64> {
-    let (date, time) = match text.split_once(['T', ' ']) {
-        Some((date, time)) => (Some(date), time),
-        None => (None, text),
-    };
-    let end = time.find(|c: char| !c.is_ascii_digit() && c != ':' && c != '.');
-    let time = &time[..end.unwrap_or(time.len())];
-    let mut parts = time.splitn(3, ':').map(decimal::parse);
-    let (hours, minutes, seconds) = (parts.next()??, parts.next()??, parts.next()??);
-    let days = date.map_or(Some(0.0), days_to)?;
-    Some((days * DAY_S + hours * 3_600.0 + minutes * 60.0 + seconds) * 1e3)
-}
-
-/// The days from the Unix epoch to a date.
-fn days_to(date: &str) -> Option<f64> {
-    let mut parts = date
-        .splitn(3, ['-', '/'])
-        .map(|part| part.parse::<i64>().ok());
-    let (year, month, day) = (parts.next()??, parts.next()??, parts.next()??);
-    let is_date =
-        (1970..10_000).contains(&year) && (1..=12).contains(&month) && (1..=31).contains(&day);
-    is_date.then_some(())?;
-    // Years that begin in March end with the leap day.
-    let (year, month) = if month > 2 {
-        (year, month - 3)
+    let text = text.replace('/', "-").replace('T', " ");
+    let has_date = text.contains(' ');
+    let format = if has_date { "%F %T%.f" } else { "%T%.f" };
+    let (parts, _) = BrokenDownTime::parse_prefix(format, &text).ok()?;
+    let day = if has_date {
+        parts.to_date().ok()?
     } else {
-        (year - 1, month + 9)
+        EPOCH
     };
-    let leap_days = year / 4 - year / 100 + year / 400;
-    let days = 365 * year + leap_days + (153 * month + 2) / 5 + day - 1;
-    Some((days - 719_468) as f64)
+    let since = day
+        .to_datetime(parts.to_time().ok()?)
+        .duration_since(EPOCH.into());
+    Some(since.as_millis_f64())
 }
 
 #[cfg(test)]
@@ -66,13 +52,23 @@ mod tests {
             "1712329729602000000",
             "2024-04-05T15:08:49.602Z",
             "2024/04/05 15:08:49.602",
+            "2024-4-5 15:08:49.602000000 +0000 UTC m=+0.1",
         ] {
             let found = time_ms(text).expect(text);
             assert!((found - unix_ms).abs() < 0.01, "{text}: {found}");
         }
         assert_eq!(time_ms("0.25"), Some(250.0));
         assert_eq!(time_ms("00:01:02.5"), Some(62_500.0));
-        for text in ["", "soon", "-1", "NaN", "2024-13-05T15:08:49Z", "12:00"] {
+        assert_eq!(time_ms("0:01:02"), Some(62_000.0));
+        for text in [
+            "",
+            "soon",
+            "2024-02-31T15:08:49Z",
+            "-1",
+            "NaN",
+            "2024-13-05T15:08:49Z",
+            "12:00",
+        ] {
             assert_eq!(time_ms(text), None, "{text}");
         }
     }
