@@ -45,7 +45,10 @@
 //!   host must do
 //! - [`client`]: finds the leader, sends it reads and writes, and retries them
 //!
-//! # The tests
+//! # Internal modules
+//!
+//! These modules are public only because tabraft's other crates use them. Any build may change them
+//! without an upgrade step in `CHANGELOG.md`.
 //!
 //! - [`check`]: the properties that every run must satisfy. The page also uses its linearizability
 //!   checker
