@@ -110,6 +110,7 @@ fn wrong_files_get_a_clear_error() {
     let wrong: Vec<(&[u8], &str)> = vec![
         (&unmarked, "it contains NUL bytes. It may be UTF-16"),
         (b"", "there are no operations in it"),
+        (b"; a comment\r{:process 0}\r", "its lines end in CR alone"),
         (b"; nothing\n", "there are no operations in it"),
         (b"\x89PNG\r\n\x1a\n\xff\xff", "it isn't text in UTF-8"),
         (b"{\"a\": 1}", "it seems to be JSON"),
