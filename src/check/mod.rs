@@ -6,8 +6,9 @@
 //! - [`linear`]: whether a history is linearizable, judged only by what clients saw
 //! - [`journal`]: checks a client's recent operations in small steps
 //! - [`edn`]: exports a history for other checkers
-//! - [`text`]: decodes the files of both
-//! - [`trace`]: checks the run of any Raft, from its messages or its state
+//! - [`text`]: decodes the files of histories and traces
+//!
+//! `web/trace-check` checks the traces of other Raft implementations.
 
 pub mod edn;
 pub mod history;
@@ -17,7 +18,6 @@ pub mod model;
 pub mod replicas;
 mod shared_keys;
 pub mod text;
-pub mod trace;
 
 pub use history::History;
 pub use model::Model;

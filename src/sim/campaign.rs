@@ -147,7 +147,7 @@ impl Scenario {
     }
 
     /// Runs the scenario and returns what its nodes would write about themselves, for
-    /// [`crate::check::trace`].
+    /// `web/trace-check`.
     pub fn diary(&self) -> (Outcome, Vec<String>) {
         let mut world = self.world();
         world.diary = Some(Diary::default());

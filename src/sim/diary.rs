@@ -1,4 +1,4 @@
-//! Writes a run as a trace, the format that [`crate::check::trace`] reads.
+//! Writes a run as a trace, the format that `web/trace-check` reads.
 
 use std::collections::BTreeMap;
 

@@ -2,7 +2,6 @@
 //! again. `cargo test reads::` runs one module.
 
 mod advisories;
-mod any_raft;
 mod availability;
 mod browser_cases;
 mod crash_points;
@@ -29,7 +28,6 @@ mod released;
 mod replay;
 mod room;
 mod steer;
-mod trace;
 mod transcripts;
 mod two_replicas;
 mod versions;

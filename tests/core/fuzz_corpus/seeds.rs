@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use tabraft::check::edn;
-use tabraft::check::trace::Recording;
 use tabraft::frame::{self, Kind};
 use tabraft::kv::Op;
 use tabraft::node::{Config, Input, Limits, Node, Output};
@@ -14,6 +13,7 @@ use tabraft::wire::{
     Address, Ask, Body, Envelope, Membership, Part, RaftKind, RaftMessage, Read, Request,
     SnapshotMessage,
 };
+use trace_check::Recording;
 
 use super::fuzz::{self, CLUSTER, SNAPSHOT, sealed};
 

@@ -11,11 +11,11 @@ use model::settings::{self, Settings};
 use tabraft::check::edn;
 use tabraft::check::linear::check;
 use tabraft::check::text;
-use tabraft::check::trace::Recording;
 use tabraft::frame::{self, Kind};
 use tabraft::node::{Config, Input, Limits, Node, Output};
 use tabraft::wal::{self, Record, Snapshot, Tables, WriteBatch};
 use tabraft::wire::{Envelope, Membership};
+use trace_check::Recording;
 
 pub const CLUSTER: u64 = 0xc1;
 /// Flag of a part that is used as it is, without a frame around it.

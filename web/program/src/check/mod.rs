@@ -14,7 +14,7 @@ use anyhow::{Context, Result, bail};
 use bytes::Bytes;
 use tabraft::check::edn::{Recorded, read};
 use tabraft::check::linear::{Call, Initial, Operation, Return, Verdict, check};
-use tabraft::check::trace::Recording;
+use trace_check::Recording;
 
 use crate::output::printable;
 

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, bail, ensure};
 use flate2::read::MultiGzDecoder;
 use tabraft::check::text::decode;
-use tabraft::check::trace::Recording;
+use trace_check::Recording;
 
 /// The largest text, in bytes. A million operations take about 250 MB.
 const BYTES_MAX: u64 = 1 << 30;

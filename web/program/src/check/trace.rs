@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use tabraft::check::trace::{Recording, Rule, Verdict, Violation};
+use trace_check::{Recording, Rule, Verdict, Violation};
 
 pub struct File {
     pub name: String,

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use tabraft::check::trace::{Log, Recording};
+use trace_check::{Log, Recording};
 
 /// The most entries that are remembered. Later ones show only their terms.
 const ENTRIES_MAX: usize = 1 << 22;

@@ -1,6 +1,6 @@
 //! Turns the message that a line is about into points.
 
-use tabraft::check::trace::{Call, CallKind, Fate, Told};
+use trace_check::{Call, CallKind, Fate, Told};
 
 use super::Reader;
 use model::recording::message::{Message, MessageKind, entries_label};

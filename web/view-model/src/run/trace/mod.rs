@@ -9,7 +9,7 @@ mod words;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use tabraft::check::trace::{self, Place, Recording, Replay, Told, Violation};
+use trace_check::{Place, Recording, Replay, Told, Violation};
 
 use self::commands::Commands;
 use crate::history::marks::{Mark, MarkKind, Marks};
@@ -70,7 +70,7 @@ pub struct Found {
 /// Goes through a recording line by line.
 pub struct Reader<'a> {
     recording: &'a Recording,
-    verdict: &'a trace::Verdict,
+    verdict: &'a trace_check::Verdict,
     replay: Replay<'a>,
     /// How many moments the recording has, and how many of them come before those that are shown.
     count: usize,
@@ -93,7 +93,7 @@ pub struct Reader<'a> {
 impl<'a> Reader<'a> {
     /// `first_id` is from [`node_names::begin`]. Of a long run, it shows the time around the first
     /// finding, or else the end.
-    pub fn new(recording: &'a Recording, verdict: &'a trace::Verdict, first_id: u64) -> Self {
+    pub fn new(recording: &'a Recording, verdict: &'a trace_check::Verdict, first_id: u64) -> Self {
         let first = verdict
             .violations
             .first()
@@ -288,7 +288,7 @@ impl<'a> Reader<'a> {
     fn mark_members(&mut self) -> usize {
         let nodes = self.replay.nodes();
         let has_voters =
-            |node: &&trace::Node| node.voters.as_ref().is_some_and(|ids| !ids.is_empty());
+            |node: &&trace_check::Node| node.voters.as_ref().is_some_and(|ids| !ids.is_empty());
         let newest = nodes
             .iter()
             .filter(has_voters)
@@ -393,20 +393,20 @@ impl<'a> Reader<'a> {
 
 /// A node's status, as far as the trace tells. Numbers that it hasn't told are 0, which the views
 /// show as unknown.
-fn status(node: &trace::Node, id: u64, id_of: impl Fn(&str) -> u64) -> NodeStatus {
+fn status(node: &trace_check::Node, id: u64, id_of: impl Fn(&str) -> u64) -> NodeStatus {
     let mut status = NodeStatus::unknown(id);
     let (state, role) = match node.role {
-        Some(trace::Role::Down) => (State::Stopped, Role::Follower),
-        Some(trace::Role::Leader) => (State::Running, Role::Leader),
-        Some(trace::Role::Candidate) => (State::Running, Role::Candidate),
-        Some(trace::Role::PreCandidate) => (State::Running, Role::Precandidate),
-        Some(trace::Role::Learner) => (State::Running, Role::Learner),
-        Some(trace::Role::Follower) => (State::Running, Role::Follower),
+        Some(trace_check::Role::Down) => (State::Stopped, Role::Follower),
+        Some(trace_check::Role::Leader) => (State::Running, Role::Leader),
+        Some(trace_check::Role::Candidate) => (State::Running, Role::Candidate),
+        Some(trace_check::Role::PreCandidate) => (State::Running, Role::Precandidate),
+        Some(trace_check::Role::Learner) => (State::Running, Role::Learner),
+        Some(trace_check::Role::Follower) => (State::Running, Role::Follower),
         None => (State::Running, Role::Unknown),
     };
     (status.state, status.role) = (state, role);
     status.term = node.term.unwrap_or(0);
-    if let Some(trace::Vote::Node(name)) = &node.vote {
+    if let Some(trace_check::Vote::Node(name)) = &node.vote {
         status.vote = id_of(name);
     }
     status.commit = node.commit.unwrap_or(0);

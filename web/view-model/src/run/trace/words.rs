@@ -1,6 +1,6 @@
 //! Says what a line of another program's run has changed.
 
-use tabraft::check::trace::{Fate, Message};
+use trace_check::{Fate, Message};
 
 use crate::text::node_names;
 use model::{NodeStatus, Role, State};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use tabraft::check::text;
-use tabraft::check::trace::{Place, Recording, lines};
+use trace_check::{Place, Recording, lines};
 
 use super::Player;
 use browser::{clock, deflate};
