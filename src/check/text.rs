@@ -18,6 +18,8 @@ pub enum NotText {
     Nul,
     #[error("it begins in UTF-16, and continues in another encoding. Save all of it as UTF-8")]
     Mixed,
+    #[error("its lines end in CR alone. Save it with LF or CRLF")]
+    CarriageReturns,
 }
 
 /// Returns the text without its byte order mark. With `lossy`, invalid bytes become U+FFFD.
@@ -41,6 +43,10 @@ pub fn decode(bytes: &[u8], lossy: bool) -> Result<Cow<'_, str>, NotText> {
     };
     if text.contains('\0') {
         return Err(NotText::Nul);
+    }
+    // As one line, a comment would hide the rest of a history, and a trace would have no ends of tests.
+    if !text.contains('\n') && text.trim().contains('\r') {
+        return Err(NotText::CarriageReturns);
     }
     Ok(text)
 }

@@ -33,13 +33,7 @@ pub fn text_of(path: &Path) -> Result<String> {
     if bytes.starts_with(&[0x1f, 0x8b]) {
         bytes = read_all(&mut MultiGzDecoder::new(&*bytes))?;
     }
-    let text = decoded(bytes)?;
-    // As one line, a comment would hide the rest of a history, and a trace would have no ends of tests.
-    ensure!(
-        text.contains('\n') || !text.trim().contains('\r'),
-        "its lines end in CR alone. Save it with LF or CRLF"
-    );
-    Ok(text)
+    decoded(bytes)
 }
 
 fn decoded(bytes: Vec<u8>) -> Result<String> {
