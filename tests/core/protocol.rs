@@ -12,7 +12,12 @@ use serde::de::DeserializeOwned;
 use tabraft::frame::{self, Kind};
 
 /// Each version with the fingerprint of its messages. Never change a row: raise the version, and add one.
-const TAB_PROTOCOLS: &[(u32, u32)] = &[(17, 0x56cce970), (18, 0xc282fb76), (19, 0xe0c73a8d)];
+const TAB_PROTOCOLS: &[(u32, u32)] = &[
+    (17, 0x56cce970),
+    (18, 0xc282fb76),
+    (19, 0xe0c73a8d),
+    (20, 0xc8e726f7),
+];
 const BUILDS: &[(u32, u32)] = &[(18, 0x011ad504), (19, 0xe194301b)];
 
 fn shape<T: DeserializeOwned>() -> BTreeSet<String> {
