@@ -246,7 +246,8 @@ pub fn ShortcutsButton(shortcuts: Shortcuts) -> impl IntoView {
             data-testid="list-keys"
             title="Lists the keyboard shortcuts"
             aria-haspopup="dialog"
-            on:click=move |_| shortcuts.show()
+            // The menu closes first, so that the dialog returns the focus to the menu's button.
+            on:click=move |_| request_animation_frame(move || shortcuts.show())
         >
             "Keyboard"
         </button>
