@@ -53,7 +53,6 @@ async fn pair<'a>(case: &'a Case, query: &str) -> Result<Stage<'a>> {
 /// Each restore has a new cluster, because a second one would find no entries to apply.
 async fn restore_ms(case: &Case, keys: u64, progress: &Progress) -> Result<f64> {
     let stage = pair(case, ARCHIVE).await?;
-    stage.loaded().await?;
     fill(&stage, keys, progress).await?;
     stage.settled().await?;
     let ms: f64 = stage

@@ -15,7 +15,6 @@ use crate::turns;
 
 /// The nodes that get a tab. Node 1 leads.
 const MOVED: [u64; 2] = [2, 3];
-pub const IS_WHOLE: &str = "'whole' in document.documentElement.dataset";
 
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -71,7 +70,6 @@ async fn new_tab_ms(case: &Case, build: &Path) -> Result<f64> {
     case.server.serve_build(build);
     let first = Stage::one_tab(case, 3, Durability::Strict).await?.client;
     first.put("key", "value").await?;
-    first.until(IS_WHOLE).await?;
     let open = "await new Promise((idle) => setTimeout(idle, 2000));
         const began = performance.now();
         await tabraft.openTab(args);
@@ -81,7 +79,7 @@ async fn new_tab_ms(case: &Case, build: &Path) -> Result<f64> {
         let before = case.browser.windows().await?;
         all_ms += front.eval::<f64>(open, json!(id)).await?;
         front = case.opened_tab(&before).await?;
-        front.until(IS_WHOLE).await?;
+        front.ready().await?;
     }
     Ok(all_ms / MOVED.len() as f64)
 }

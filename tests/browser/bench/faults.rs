@@ -106,8 +106,6 @@ async fn in_browser(case: &Case, fault: &str, query: &str, trials: u64) -> Resul
         .await?;
     second.execute(&format!("const start = new BroadcastChannel('bench'); harness.start = start; start.onmessage = () => {{ {SECOND_WRITER} }}")).await?;
     let page = case.open_healthy(3, query).await?;
-    page.until("'whole' in document.documentElement.dataset")
-        .await?;
     page.force_click("open-measure").await?;
     let start = "new BroadcastChannel('bench').postMessage(null); tabraft.measure(args).catch(String).then((row) => (harness.row = row))";
     page.run(start, json!({ "fault": fault, "trials": trials }))

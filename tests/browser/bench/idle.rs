@@ -29,7 +29,6 @@ pub async fn measure(options: &Options, progress: &Progress) -> Result<(Vec<Roun
         let limit_ms = play(async |case| puts(&limit::start(case).await?).await).await?;
         let ours_ms = play(async |case| {
             let stage = Stage::tabs(case, 3, Durability::Strict, "").await?;
-            stage.loaded().await?;
             let latencies = puts(&stage.client).await?;
             checks.push(stage.check("idle", PUTS + 1, 1).await?);
             Ok(latencies)

@@ -30,7 +30,6 @@ pub async fn measure(
     progress: &Progress,
 ) -> Result<(Vec<Round>, Check)> {
     let stage = Stage::one_tab(case, 2, Durability::Strict).await?;
-    stage.loaded().await?;
     begin(&stage.client).await?;
     let (mut rounds, count) = (vec![], options.kills.div_ceil(2));
     for done in 1..=count {

@@ -116,13 +116,6 @@ impl<'a> Stage<'a> {
         })
     }
 
-    /// Waits until the client's page has nothing left to load.
-    pub async fn loaded(&self) -> Result<()> {
-        self.client
-            .until("'whole' in document.documentElement.dataset")
-            .await
-    }
-
     /// Reopens a replica's tab.
     pub async fn reopen(&mut self, id: u64) -> Result<()> {
         let at = id as usize - 1;

@@ -94,8 +94,6 @@ pub async fn of_tabraft(case: &Case, options: &Options) -> Result<(Turn, Check)>
 
 /// Measures a turn of any cluster. `what` names its check.
 pub async fn on(stage: &Stage<'_>, what: &str, options: &Options) -> Result<(Turn, Check)> {
-    // The limit has nothing left to load either.
-    stage.loaded().await?;
     let (turn, acked, keys) = runs(&stage.client, options).await?;
     Ok((turn, stage.check(what, acked, keys).await?))
 }

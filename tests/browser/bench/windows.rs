@@ -9,7 +9,6 @@ use tabraft_browser_tests::case::dist;
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::processes::processor_time;
 
-use crate::builds::IS_WHOLE;
 use crate::cell::median;
 use crate::options::Options;
 use crate::report::Progress;
@@ -116,7 +115,6 @@ async fn turn(case: &Case, build: &Path, nodes: usize, place: Place) -> Result<T
                 .await?,
         );
         tabs.push(case.opened_tab(&before).await?);
-        tabs[id].until(IS_WHOLE).await?;
         tabs[id].shows_badge("healthy").await?;
     }
     tabs.remove(0).close().await?;

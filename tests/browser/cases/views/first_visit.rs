@@ -179,8 +179,6 @@ pub async fn panels_are_built_when_opened(case: &Case) -> Result<()> {
         "addEventListener('tabraftpanels', (event) => event.stopImmediatePropagation(), true)",
     )
     .await?;
-    tab.until("'whole' in document.documentElement.dataset")
-        .await?;
     for id in ["settings", "inspect", "measure"] {
         ensure!(
             tab.query::<bool>(&format!("return !document.getElementById('{id}')"))

@@ -114,8 +114,7 @@ pub async fn two_failovers_are_compared(case: &Case) -> Result<()> {
 pub async fn a_crash_is_listed_when_the_map_shows_it(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&tick_ms=100").await?;
     let leader = tab.healthy(3).await?;
-    tab.until("'whole' in document.documentElement.dataset && the('results')?.hidden")
-        .await?;
+    tab.until("the('results')?.hidden").await?;
     // The settings are announced again without a change, as when a node restarts. The views of one frame are all updated
     // before the next task.
     let crash = "const list = document.querySelector('[data-testid=results] ol');
