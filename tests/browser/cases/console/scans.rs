@@ -32,7 +32,7 @@ pub async fn scans_of_tabs(case: &Case) -> Result<()> {
 }
 
 pub async fn scans_of_a_simulation(case: &Case) -> Result<()> {
-    all_keys_are_returned(&case.open_healthy(1, "&engine=simulated").await?).await
+    all_keys_are_returned(&case.open_healthy(1, "&engine=sim").await?).await
 }
 
 pub async fn scans_of_etcd(case: &Case) -> Result<()> {

@@ -2,7 +2,7 @@
 //!
 //! `MOVED=100000` sets the number of pairs. The default is small, to keep the test short.
 
-use crate::storage::eviction::{FORGET_ASKING, HAS_ASKED};
+use crate::storage::eviction::{HAS_ASKED, forget_asking};
 use tabraft_browser_tests::etcd::Trio;
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::number_from;
@@ -75,7 +75,7 @@ pub async fn etcd_there_and_back(case: &Case) -> Result<()> {
 
     let other = case.open("there", "&nodes=3&host=auto").await?;
     other.healthy(3).await?;
-    other.execute(FORGET_ASKING).await?;
+    forget_asking(&other).await?;
     let began = Instant::now();
     let back = moved(&other, "importFrom", options).await?;
     let back_s = began.elapsed();

@@ -97,7 +97,11 @@ pub async fn a_large_cluster_is_not_copied(case: &Case) -> Result<()> {
     tab.agreement(3).await?;
     let tabs = case.browser.windows().await?.len();
     tab.press("stop-time").await?;
-    tab.says_all("notices", &["36.1 MiB", "32 MiB"]).await?;
+    // Three nodes have 12 MiB each. A write that the client has sent again is in their logs twice.
+    tab.says("notices", "the limit is 32 MiB").await?;
+    let size = r"return Number(/([\d.]+) MiB together/.exec(document.body.textContent)[1])";
+    let mib: f64 = tab.query(size).await?;
+    ensure!((36.0..48.0).contains(&mib), "it says {mib} MiB");
     ensure!(case.browser.windows().await?.len() == tabs);
     tab.call("put", json!(["k0", "", { "timeoutMs": 5_000 }]))
         .await

@@ -6,11 +6,22 @@ use tabraft_browser_tests::room::with_room;
 
 /// The page stores the time of its request just before it calls `navigator.storage.persist()`.
 pub const HAS_ASKED: &str = "localStorage.getItem('tabraft.asked-to-keep') !== null";
-pub const FORGET_ASKING: &str = "localStorage.removeItem('tabraft.asked-to-keep')";
 
 const MEASURE: &str = "return (await tabraft.measure({ fault: 'none', trials: 1 })).startedMs";
 const STORED_ROWS: &str =
     "Object.keys(localStorage).filter((key) => key.startsWith('tabraft.measurement/'))";
+
+/// Makes the tab's origin one that has never asked. A profile that many tests have used may have granted its request already.
+pub async fn forget_asking(tab: &Tab) -> Result<()> {
+    if tab.browser.kind == Kind::Chromium {
+        let origin = tab.execute("return origin").await?;
+        let refusal = json!({ "origin": origin, "permission": { "name": "persistent-storage" }, "setting": "denied" });
+        tab.cdp("Browser.setPermission", refusal).await?;
+    }
+    tab.execute("localStorage.removeItem('tabraft.asked-to-keep')")
+        .await?;
+    tab.until("!await navigator.storage.persisted()").await
+}
 
 /// Opens a cluster that has a key, in a page that has never asked for persistent storage.
 async fn open_unasked(case: &Case, nodes: usize, query: &str) -> Result<Tab> {
@@ -18,7 +29,7 @@ async fn open_unasked(case: &Case, nodes: usize, query: &str) -> Result<Tab> {
     tab.put("mine", "1").await?;
     tab.agreement(nodes).await?;
     tab.until(HAS_ASKED).await?;
-    tab.execute(FORGET_ASKING).await?;
+    forget_asking(&tab).await?;
     tab.reload().await?;
     tab.healthy(nodes).await?;
     Ok(tab)
