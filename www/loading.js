@@ -19,6 +19,8 @@
   var hasFailed = false;
   var isDownloading = true;
   var isStalled = false;
+  /// Firefox fails the open requests as soon as a reload begins. The old page must then neither start nor report that.
+  var isReloading = false;
   var timer;
   var bar = document.getElementById("loading-progress");
   var retry = document.getElementById("loading-retry");
@@ -49,6 +51,7 @@
   /// A request never ends if its connection was dropped, or if its service worker was killed with another tab. Scripts
   /// can't be requested again without a reload. The network may only be slow, so each try gets more time.
   function reload() {
+    isReloading = true;
     history.replaceState({ patienceMs: 2 * patienceMs }, "");
     location.reload();
   }
@@ -231,6 +234,7 @@
 
   /// Explains why the page doesn't start. `names` are the files that it needs.
   function failed(names, error) {
+    if (isReloading) return;
     hasFailed = true;
     if (self.origin === "null" && self !== top) return refuse(SANDBOXED, location.href);
     arrived();
@@ -249,7 +253,10 @@
   bar.hidden = false;
   advanced();
 
-  self.tabraftLoading = { advanced: advanced, arrived: arrived, explain: explain, failed: failed, look: look, notice: notice, why: why };
+  self.tabraftLoading = {
+    advanced: advanced, arrived: arrived, explain: explain, failed: failed, look: look, notice: notice, why: why,
+    isReloading: function () { return isReloading; },
+  };
 
   if (location.protocol === "file:") refuse(FROM_FILE);
   else if (typeof WebAssembly !== "object") refuse("tabraft needs WebAssembly, which this browser does not have or does not allow.");

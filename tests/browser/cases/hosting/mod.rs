@@ -19,7 +19,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, service_worker::rebuilt_under_an_open_page),
     entry!(CHROMIUM, download::first_download_is_within_budget).quick(),
     entry!(CHROMIUM, loading::text_and_progress_come_first).quick(),
-    entry!(CHROMIUM of ALL, loading::stalled_download).waiting(),
+    // WebKit's driver answers nothing while a page is loading.
+    entry!(BOTH, loading::stalled_download).waiting(),
     entry!(CHROMIUM, service_worker::installable),
     entry!(CHROMIUM of BOTH, static_hosts::another_project_at_the_address).waiting(),
     entry!(BOTH, static_hosts::causes_of_no_start).waiting(),
