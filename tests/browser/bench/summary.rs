@@ -343,7 +343,7 @@ fn costs(all: &Results) -> Option<Table> {
             download.and_then(|it| it.slow_ms(|it| it.write_ms)).map(ms),
         ),
         (
-            "Time from opening the page until it is first drawn, on a slow connection",
+            "Time from opening the page until the cluster is first drawn, on a slow connection",
             download
                 .and_then(|it| it.slow_ms(|it| it.picture_ms))
                 .map(ms),
