@@ -83,6 +83,9 @@ pub async fn stalled_download(case: &Case) -> Result<()> {
         tab.until("document.body?.innerText.includes('has stalled')")
             .await?;
         if presses {
+            // Otherwise the page would reload itself, even if the button did nothing.
+            tab.execute("for (let id = setTimeout(() => {}); id > 0; id--) clearTimeout(id)")
+                .await?;
             tab.press("retry-download").await?;
         }
         tab.ready().await?;

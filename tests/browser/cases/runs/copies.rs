@@ -97,7 +97,7 @@ pub async fn a_large_cluster_is_not_copied(case: &Case) -> Result<()> {
     tab.agreement(3).await?;
     let tabs = case.browser.windows().await?.len();
     tab.press("stop-time").await?;
-    // Three nodes have 12 MiB each. A write that the client has sent again is in their logs twice.
+    // Three nodes have 12 MiB each. The logs can have more, for example if the client has sent a write again.
     tab.says("notices", "the limit is 32 MiB").await?;
     let size = r"return Number(/([\d.]+) MiB together/.exec(document.body.textContent)[1])";
     let mib: f64 = tab.query(size).await?;
