@@ -240,3 +240,19 @@ pub async fn a_follower_needs_a_snapshot(case: &Case) -> Result<()> {
     tab.until("(await tabraft.settings()).catchupEntries === 5000")
         .await
 }
+
+/// The buttons that add a node are busy until it has joined.
+pub async fn a_second_press_adds_no_second_node(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&tick_ms=200").await?;
+    tab.reveal("add-node").await?;
+    let press = "for (const id of ['add-node', 'add-node', 'add-learner']) {
+        document.querySelector(`[data-testid=${id}]`).click();
+        await new Promise((later) => setTimeout(later));
+    }";
+    tab.execute(press).await?;
+    tab.says("map-told", "has joined").await?;
+    // Changes of the members wait for each other, so this one comes after all that the presses have begun.
+    let id = tab.add_node(None, true).await?;
+    ensure!(id == 5, "the next node has the id {id}");
+    Ok(())
+}

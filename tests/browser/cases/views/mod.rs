@@ -35,6 +35,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, logs::logs_scroll),
     entry!(CHROMIUM, logs::logs_mark_a_swap_that_changed_nothing),
     entry!(CHROMIUM, controls::from_the_page),
+    entry!(CHROMIUM, controls::a_second_press_adds_no_second_node),
     entry!(CHROMIUM, controls::further_settings_come_into_view),
     entry!(CHROMIUM, controls::switches_show_the_value_in_force).quick(),
     entry!(CHROMIUM, keys::keys_are_edited_in_their_rows),

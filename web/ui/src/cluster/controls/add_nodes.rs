@@ -10,7 +10,12 @@ use view_model::navigation::open::Menu;
 
 #[component]
 pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
+    let is_adding = RwSignal::new(false);
+    let busy = move || is_adding.get().then_some("true");
     let add = move |learner: bool| {
+        if is_adding.get_untracked() {
+            return;
+        }
         if !controls.live.status.read_untracked().has_working_majority() {
             return actions.inside.fail(ApiError::new(
                 Code::NoQuorum,
@@ -18,13 +23,11 @@ pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
             ));
         }
         actions.run(async move {
-            let id = controls
-                .client
-                .cluster()
-                .control()?
-                .members
-                .change(Goal::Add { id: None, learner })
-                .await?;
+            let members = controls.client.cluster().control()?.members;
+            is_adding.try_set(true);
+            let added = members.change(Goal::Add { id: None, learner }).await;
+            is_adding.try_set(false);
+            let id = added?;
             Ok(format!(
                 "Node {id} has joined as a {}.",
                 if learner { "learner" } else { "voter" }
@@ -36,11 +39,12 @@ pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
             type="button"
             data-testid="add-node"
             title="It copies the data as a learner, then becomes a voter"
+            aria-disabled=busy
             on:click=move |_| add(false)
         >
             "Add a node"
         </button>
-        <button type="button" data-testid="add-learner" on:click=move |_| add(true)>
+        <button type="button" data-testid="add-learner" aria-disabled=busy on:click=move |_| add(true)>
             "Add a learner"
             <small>"it has no vote"</small>
         </button>
