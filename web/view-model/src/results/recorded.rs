@@ -6,7 +6,7 @@ use super::Results;
 use super::disks::blocking_disks;
 use super::links::LinkChange;
 use super::reported::Report;
-use super::row::{Cause, Down, Effect, Members};
+use super::row::{Cause, Down, Effect, Members, Row};
 use crate::history::History;
 use crate::replay::outage::{has_majority, leader_at};
 use model::recording::point::{Detail, Ending, NodeEvent, NodeState, Point, What};
@@ -135,6 +135,25 @@ impl Results {
             && is_usual
             && self.returns_by_itself(row, point, history, reports)
         {
+            let Row {
+                at_ms: left_ms,
+                cause,
+                ..
+            } = &self.rows[row];
+            let was_paused = before(history, *left_ms)
+                .node(node)
+                .is_some_and(|it| it.state == State::Paused);
+            if was_paused
+                && matches!(
+                    cause,
+                    Cause::Down {
+                        how: Down::Moved,
+                        ..
+                    }
+                )
+            {
+                self.add_effect(row, at_ms, Effect::Unpaused(node));
+            }
             let tab = history.tab_of(node, at_ms);
             return self.add_effect(row, at_ms, Effect::Returned { node, tab });
         }

@@ -210,6 +210,8 @@ pub enum Effect {
         node: u64,
         tab: String,
     },
+    /// The node was paused until it moved.
+    Unpaused(u64),
     /// The node has done something that the paper's figure 2 doesn't have.
     Differs(Difference, u64),
     /// A series has ended, at the time that its tab has reported.

@@ -283,6 +283,20 @@ fn a_node_that_moves_has_one_row() {
 }
 
 #[test]
+fn a_move_ends_a_pause() {
+    let mut tab = Tab::new();
+    tab.script
+        .add(3, What::Paused, |it| it.state = State::Paused);
+    tab.occur(3, Occurrence::HandedOver);
+    tab.end(3, Ending::Stopped);
+    tab.restart(3);
+    assert_eq!(
+        tab.rows()[1],
+        "Node 3 moved to another tab. Node 3 is no longer paused, because a move restarts a node."
+    );
+}
+
+#[test]
 fn a_lost_majority_and_its_return_are_told() {
     let mut tab = Tab::new();
     tab.script

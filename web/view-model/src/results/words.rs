@@ -323,6 +323,10 @@ impl RowText {
                 let reason = "It was missing entries that the leader's log no longer had.";
                 self.details.push(reason.to_owned());
             }
+            Effect::Unpaused(node) => self.say(format!(
+                "Node {} is no longer paused, because a move restarts a node.",
+                name(*node)
+            )),
             Effect::Differs(difference, node) => self.differences.push((*difference, *node)),
             _ => {}
         }
