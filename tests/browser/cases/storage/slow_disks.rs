@@ -96,3 +96,40 @@ pub async fn stopped_after_a_long_pause(case: &Case) -> Result<()> {
     .await?;
     Ok(())
 }
+
+/// A shutdown that waits for a hung disk times out in every tab. It happens after the repair, lasts, and is listed then.
+pub async fn a_late_shutdown_lasts(case: &Case) -> Result<()> {
+    let host = case.open_healthy(3, "&tick_ms=200&revive=all").await?;
+    let other = case.open("main", "&host=none&revive=all").await?;
+    for caller in [&host, &other] {
+        let id = host.healthy(3).await? % 3 + 1;
+        host.call("disk", json!([id, { "delayMs": 60_000 }]))
+            .await?;
+        host.put("greeting", "stuck").await?;
+        let error = error_of(caller.call("stop", json!([id])).await)?;
+        ensure!(error.message.contains("may still"), "{error}");
+
+        let repair =
+            "const now = Date.now(); await tabraft.disk(args, {}).catch(() => {}); return now";
+        let repaired_ms: f64 = host.eval(repair, json!(id)).await?;
+        let shutdown = format!(
+            "(await tabraft.events({{ since: 0 }})).findLast((it) => it.node === {id} && it.code === 'stopped')"
+        );
+        // The clocks of a tab and its worker can differ a little.
+        caller
+            .until(&format!("{shutdown}?.atMs > {repaired_ms} - 1000"))
+            .await?;
+        caller.sees_state(id, "stopped").await?;
+        // A node that isn't marked as stopped returns before a crashed one does.
+        let leader = host.leader_other_than(&[id]).await?.0;
+        let crashed = 6 - id - leader;
+        let epoch = host.status().await?.node(crashed)?.epoch;
+        host.call("crash", json!([crashed])).await?;
+        let status = host
+            .sees("a restart", |it| Ok(it.node(crashed)?.epoch > epoch))
+            .await?;
+        ensure!(status.node(id)?.state == "stopped", "node {id} runs again");
+        host.call("start", json!([id])).await?;
+    }
+    Ok(())
+}

@@ -9,13 +9,13 @@ use tabraft_browser_tests::prelude::*;
 /// How long a silent node takes to be shown as paused in a frozen tab, and a little more.
 const SILENCE: Duration = Duration::from_secs(7);
 
-/// Tabs take the first free name, so a tab's name says nothing about its age or its nodes.
+/// A tab's name says nothing about its nodes.
 pub async fn nodes_return_to_the_page_they_left(case: &Case) -> Result<()> {
-    let first_name = case.open("main", "&tick_ms=200&host=none").await?;
+    let first = case.open("main", "&tick_ms=200&host=none").await?;
     let page = case.open_healthy(3, "&tick_ms=200").await?;
-    let _later_name = case.open("main", "&tick_ms=200").await?;
-    first_name.close().await?;
-    let _earlier_name = case.open("main", "&tick_ms=200").await?;
+    let _later = case.open("main", "&tick_ms=200").await?;
+    first.close().await?;
+    let _latest = case.open("main", "&tick_ms=200").await?;
     for reloads in [false, true] {
         let windows = open_all(case, &page, 3).await?;
         if reloads {
@@ -30,6 +30,44 @@ pub async fn nodes_return_to_the_page_they_left(case: &Case) -> Result<()> {
         .await?;
     }
     Ok(())
+}
+
+/// A node that moves starts anew, so the list must say that its pause has ended.
+pub async fn a_move_says_that_it_ends_a_pause(case: &Case) -> Result<()> {
+    let page = case.open_healthy(3, "&tick_ms=200").await?;
+    let windows = open_all(case, &page, 3).await?;
+    page.call("pause", json!([2])).await?;
+    page.sees_state(2, "paused").await?;
+    windows[0].press("outside-bring-back").await?;
+    are_closed(case, &windows).await?;
+    page.healthy(3).await?;
+    page.until("the('results').textContent.includes('Node 2 is no longer paused')")
+        .await
+}
+
+/// Open tabs have rows about a closed one, so a new tab doesn't get its name.
+pub async fn names_of_closed_tabs_are_not_reused(case: &Case) -> Result<()> {
+    let open_as = async |name: &str| {
+        let tab = case.open("main", "&nodes=3&host=1").await?;
+        let is_named = format!("(await tabraft.status()).nodes[0].tab === '{name}'");
+        tab.until(&is_named).await.map(|()| tab)
+    };
+    let first = case.open_healthy(3, "&tick_ms=200").await?;
+    let second = open_as("B").await?;
+    first
+        .until("(await tabraft.status()).nodes[0].tab === 'B'")
+        .await?;
+    second.close().await?;
+    let third = open_as("C").await?;
+    // A later tab has the first one's recording, and a reload keeps a tab's name.
+    let _fourth = case.open("main", "&host=none").await?;
+    third.reload().await?;
+    third
+        .until("(await tabraft.status()).nodes[0].tab === 'C'")
+        .await?;
+    first.close().await?;
+    third.close().await?;
+    open_as("E").await.map(drop)
 }
 
 /// Hangs a follower's disk in the middle of a write.

@@ -1,5 +1,6 @@
 //! The nodes that this tab hosts.
 
+use futures_channel::oneshot;
 use gloo_timers::callback::Timeout;
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
@@ -27,6 +28,18 @@ const TAKEN_QUERIES: usize = 20;
 const TAKEN_POLL_MS: u32 = 500;
 /// How long a node that is starting may delay a call, in milliseconds.
 const STARTING_MS: u32 = 1_000;
+
+/// Returns an action's reply, or fails after the time limit. The action is finished even then.
+pub(super) async fn reply_within(
+    id: u64,
+    action: impl Future<Output = Reply> + 'static,
+    timeout_ms: u32,
+) -> Reply {
+    let (sender, receiver) = oneshot::channel();
+    spawn_local(async move { _ = sender.send(action.await) });
+    let reply = within(receiver, timeout_ms).await.and_then(Result::ok);
+    reply.unwrap_or_else(|| Err(ApiError::late(id)))
+}
 
 pub(crate) struct LocalNodes {
     peers: &'static Peers,
@@ -181,11 +194,16 @@ impl LocalNodes {
             Action::Stop | Action::HandOver => {
                 let old_epoch = self.peers.state().node(id).epoch;
                 let death = self.deaths.subscribe(id);
-                workers.call(id, WorkerCall::Stop).await?;
+                let was_leader = self.peers.state().leader() == Some(id);
+                let ended = workers.call(id, WorkerCall::Stop).await?;
                 self.peers.announce_end(id, epoch, Ending::Stopped);
-                let what = match action {
-                    Action::Stop => Occurrence::Stopped,
-                    _ => Occurrence::HandedOver,
+                let (what, at_ms) = match (action, ended) {
+                    (Action::HandOver, _) => (Occurrence::HandedOver, at_ms),
+                    // A disk can delay the end. A leader's shutdown takes effect earlier, when it passes on the lead.
+                    (_, CommandResult::DoneAt(ended_ms)) if !was_leader => {
+                        (Occurrence::Stopped, ended_ms)
+                    }
+                    _ => (Occurrence::Stopped, at_ms),
                 };
                 self.peers.report_at(id, what, at_ms);
                 self.await_release(id, death).await;

@@ -1,24 +1,27 @@
 //! Passes messages from other tabs and events of this tab's workers to the handles.
 
-use futures_channel::oneshot;
 use wasm_bindgen_futures::spawn_local;
 
 use super::Control;
+use super::local::reply_within;
+use crate::tabs::tab_name;
 use crate::workers::WorkerEvent;
-use browser::clock::within;
 use model::cluster::revival;
 use model::protocol::messages::{Action, TabMessage};
-use model::protocol::names::TabId;
+use model::protocol::names::{self, TabId};
 use model::recording::event::Occurrence;
 use model::recording::point::Point;
 use model::recording::telemetry::Timer;
-use model::{ApiError, Code, Event, Update};
+use model::{Code, Event, Update};
 
 impl Control {
     pub(crate) fn on_message(&'static self, from: TabId, message: TabMessage) {
         let peers = self.peers;
         match message {
             TabMessage::Hello => {
+                if peers.page.capabilities.disks {
+                    tab_name::remember(&peers.page.name, names::tab_name(&from));
+                }
                 self.links.send();
                 self.settings.greet();
                 self.windows.greet();
@@ -155,14 +158,9 @@ impl Control {
         if !self.local.is_host(node).await {
             return;
         }
-        let (sender, receiver) = oneshot::channel();
-        // An action that was started is finished even if the other tab no longer waits for it.
-        spawn_local(async move { _ = sender.send(self.perform(node, action).await) });
         // Reply a little early. Otherwise the other tab would think that this one is frozen.
-        let done = within(receiver, timeout_ms - timeout_ms / 10)
-            .await
-            .and_then(Result::ok);
-        let result = done.unwrap_or_else(|| Err(ApiError::late(node)));
+        let timeout_ms = timeout_ms - timeout_ms / 10;
+        let result = reply_within(node, self.perform(node, action), timeout_ms).await;
         self.peers.send(TabMessage::Result { to, id, result });
     }
 

@@ -312,7 +312,10 @@ fn handle(
             host.phase = Phase::Waiting;
             Some(WorkerEvent::Waiting)
         }
-        FromWorker::Reply(call, reply) => {
+        FromWorker::Reply(call, mut reply) => {
+            if host.stops.contains(&call) {
+                reply = reply.map(|_| CommandResult::DoneAt(at_ms));
+            }
             host.answer(Some(call), &reply);
             match (call, reply) {
                 (START_CALL, Ok(CommandResult::Epoch(epoch))) => {

@@ -107,6 +107,11 @@ pub fn tab_lock(cluster: &str, name: &str) -> String {
     format!("tabraft:{cluster}:tab:{name}")
 }
 
+/// Shared by all tabs that may show this name, even after the tab that had it was closed.
+pub fn known_name_lock(cluster: &str, name: &str) -> String {
+    format!("tabraft:{cluster}:known:{name}")
+}
+
 /// Held by the tab with this id until its page ends. A reloaded tab keeps its name, but gets a new id.
 pub fn alive_lock_of_tab(cluster: &str, tab: &str) -> String {
     format!("tabraft:{cluster}:page:{tab}")

@@ -9,6 +9,7 @@ use wasm_bindgen_futures::spawn_local;
 use super::Nodes;
 use crate::control::Control;
 use crate::control::deaths::Death;
+use crate::control::local::reply_within;
 use crate::tabs::CALL_TIMEOUT_MS;
 use crate::workers::Phase;
 use browser::clock::within;
@@ -78,7 +79,7 @@ impl Nodes {
         self.call_within(id, action, self.timeout_ms(action)).await
     }
 
-    /// How long another tab may take for a call. A leader hands over before it shuts down.
+    /// How long a call may take. A leader hands over before it shuts down.
     pub(super) fn timeout_ms(&self, action: Action) -> u32 {
         let handover_ms = self.peers.time_limit_ms(HANDOVER) as u32;
         match action {
@@ -102,7 +103,7 @@ impl Nodes {
                 return Err(ApiError::not_running(id));
             }
         }
-        local.perform(id, action).await
+        reply_within(id, local.perform(id, action), timeout_ms).await
     }
 
     /// Fails with `NOT_RUNNING` soon after the node has ended.

@@ -197,10 +197,18 @@ impl Nodes {
         {
             return Ok(());
         }
-        if stopped.is_err() && self.peers.state().is_running(id) {
-            self.set_stopped(id, false).await?;
+        match stopped {
+            // The node still has the request, and must not be revived once it has carried it out.
+            Err(mut error) if error.code == Code::Timeout => {
+                error.message += " If the node shuts down later, it stays stopped.";
+                Err(error)
+            }
+            Err(error) if self.peers.state().is_running(id) => {
+                self.set_stopped(id, false).await?;
+                Err(error)
+            }
+            stopped => stopped.map(drop),
         }
-        stopped.map(drop)
     }
 
     /// The same, but it also succeeds for a node that has failed and would be restarted.
