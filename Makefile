@@ -14,7 +14,7 @@ export PATH := $(SHARE)/bin:$(CARGO_HOME)/bin:$(PATH)
 PORT ?= 8080
 WASM := --target wasm32-unknown-unknown
 # The tests of these crates need a browser.
-WEB := browser storage worker client ui
+WEB := browser storage worker tab ui
 
 # Only the simulation needs this feature. If the page and the nodes have it too, Cargo compiles the core once. A release of
 # them doesn't compile with it.

@@ -51,7 +51,7 @@ fn modules_import_in_one_direction() {
         ("ui", &UI_LAYERS),
         ("model", &MODEL_GROUPS),
         ("view-model", &[]),
-        ("client", &[]),
+        ("tab", &[]),
     ];
     for (name, groups) in crates {
         let modules = |import: Import| (module(&import.file, groups), module(&import.path, groups));

@@ -42,7 +42,7 @@ fn pressed(text: &str) -> Vec<&str> {
 }
 
 fn rust() -> Vec<String> {
-    let crates = ["ui", "view-model", "model", "client", "simulation"];
+    let crates = ["ui", "view-model", "model", "tab", "simulation"];
     let folders = crates.map(|name| crate::workspace().join("web").join(name).join("src"));
     folders
         .iter()

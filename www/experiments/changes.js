@@ -50,7 +50,7 @@ export const canMove = () => hasTabs() && !["none", "node"].includes(parameter("
 /** Calls `then` as soon as `tabraft` exists. @param {() => unknown} then */
 export const whenLoaded = (then) => (globalThis.tabraft ? then() : addEventListener("tabraft", then, { once: true }));
 
-/** See web/client/src/console/activity.rs. @returns {Record<string, (...values: unknown[]) => Promise<any>>} */
+/** See web/tab/src/console/activity.rs. @returns {Record<string, (...values: unknown[]) => Promise<any>>} */
 export const activity = () => Reflect.get(globalThis, "tabraftActivity");
 
 /** @param {unknown} error */

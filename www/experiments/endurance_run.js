@@ -1,5 +1,5 @@
 // The steps of the experiment `endurance`: whom to kill, and when. The page's program makes the writes, keeps the ledger
-// and draws the board: see web/client/src/control/endurance.rs.
+// and draws the board: see web/tab/src/control/endurance.rs.
 
 import { PATIENCE_MS, checkMajorityHasData, isSetback, membersOf, ms, restore, restoreIfLost, restoreWithDisks } from "./lab.js";
 import { HEALTHY, firstLack, fits, memberIds, settingsAre } from "./needs.js";

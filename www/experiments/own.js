@@ -5,7 +5,7 @@ import { hasTabs, isSimulated, parameter } from "./changes.js";
 /** Links to lessons give their clusters names that begin like this. A visitor may choose such a name, too. */
 export const OWN = "try-";
 
-/** The id of the experiment whose link has created this page's cluster, if any. It is known once the cluster exists: see web/client/src/page/lesson_cluster.rs. */
+/** The id of the experiment whose link has created this page's cluster, if any. It is known once the cluster exists: see web/tab/src/page/lesson_cluster.rs. */
 export const creator = () => {
   // A simulated cluster begins with its page.
   if (isSimulated()) return parameter("experiment");

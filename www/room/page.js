@@ -1,5 +1,5 @@
 // Connects the page with a room before its program starts, and again whenever the connection ends. Channels, locks and the
-// clock are then the room's. The program reaches the rest as `tabraftRoom`: web/client/src/kinds/room.
+// clock are then the room's. The program reaches the rest as `tabraftRoom`: web/tab/src/kinds/room.
 
 import { shareChannels } from "./channels.js";
 import { measureClock, shiftClock } from "./clock.js";

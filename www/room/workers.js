@@ -55,7 +55,7 @@ export const connectWorkers = (socket, room) => {
       super.postMessage({ ...message, prelude: this.#prelude });
       this.#prelude = undefined;
       const waitedMs = patienceMs;
-      // Time in which the device slept doesn't count. web/client/src/console/running_time.rs provides this clock.
+      // Time in which the device slept doesn't count. web/tab/src/console/running_time.rs provides this clock.
       const runningTime = Reflect.get(globalThis, "tabraftRunningTime");
       const beganMs = runningTime.nowMs();
       const failIfExpired = () => {

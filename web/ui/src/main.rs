@@ -28,9 +28,9 @@ use leptos::prelude::*;
 use self::app::App;
 use self::lessons::story::StoryPage;
 use self::state::live::Client;
-use client::Cluster;
 use model::lessons::story::StoryLink;
 use model::settings::View;
+use tab::Cluster;
 
 /// What a page without views says.
 const PLAIN: &str = "Views are off (view=none). Use window.tabraft in the \
@@ -47,7 +47,7 @@ fn main() {
         let told = format!("tabraft: the page's program failed: {panic}");
         web_sys::console::error_1(&told.into());
     }));
-    mount(client::console::open());
+    mount(tab::console::open());
 }
 
 /// Replaces the loading text of `index.html` by the page, which then follows `cluster`. If views

@@ -17,7 +17,7 @@ use crate::state::shown::player::Player;
 use crate::state::unanswered::UnansweredWrites;
 use crate::widgets::action::{Situation, Viewing};
 use crate::widgets::focus;
-use client::kinds::room::server::Room;
+use tab::kinds::room::server::Room;
 use view_model::summary::Summary;
 
 /// What follows the cluster for the lifetime of the page. Cheap to copy.

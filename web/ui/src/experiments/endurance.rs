@@ -1,12 +1,12 @@
 //! The board of the endurance run, in place of the logs and the diagram: its figures, a lane per node, a bar per downtime.
 
-use client::control::endurance::{Board, Stage};
-use client::experiments;
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html;
 use leptos::prelude::*;
 use model::experiments::ledger::deaths::{Death, Figures, Kind};
 use model::settings::Hosting;
+use tab::control::endurance::{Board, Stage};
+use tab::experiments;
 use view_model::endurance::{Chart, describe, duration};
 use view_model::text::figures::{count, grouped};
 

@@ -9,11 +9,11 @@ use crate::state::shown::marked::Marked;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_first;
 use browser::web_storage;
-use client::page::address;
 use model::label;
 use model::lessons::puzzle::{GameView, Move, NAMES, Name, Position, parse, to_text};
 use model::protocol::simulated::ToSimulation;
 use model::protocol::storage_keys::local;
+use tab::page::address;
 
 /// How many earlier games *Undo* can return to.
 const LEFT_MAX: usize = 32;

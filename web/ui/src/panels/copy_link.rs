@@ -7,7 +7,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::state::live::Client;
 use crate::widgets::action::{ActionStatus, Said};
-use client::page::address;
+use tab::page::address;
 
 #[wasm_bindgen]
 extern "C" {

@@ -9,9 +9,9 @@ use leptos::task::spawn_local;
 use crate::state::live::{Client, Live};
 use crate::state::unanswered::UnansweredWrites;
 use browser::clock::cluster_ms;
-use client::Cluster;
 use model::settings::activity::{Activity, ActivityId, Kind};
 use model::{Event, Update};
+use tab::Cluster;
 use view_model::results::row::{Experiment, Row, SeriesKind};
 use view_model::results::{self, Input};
 

@@ -1,7 +1,7 @@
 //! Makes the addresses of this site in the page's sentences clickable.
 
-use client::page::linked_file::is_same_origin;
 use leptos::prelude::*;
+use tab::page::linked_file::is_same_origin;
 use view_model::text::bidi::isolated;
 
 /// A sentence in which URLs of this site become links. Each opens a new tab.

@@ -7,10 +7,10 @@ use leptos::prelude::*;
 use leptos::web_sys::{Blob, HtmlAnchorElement, Url};
 use wasm_bindgen::prelude::*;
 
-use client::Cluster;
-use client::control::snapshots::{Backup, TIMEOUT_MS};
-use client::page::files::load_script;
 use model::ApiError;
+use tab::Cluster;
+use tab::control::snapshots::{Backup, TIMEOUT_MS};
+use tab::page::files::load_script;
 use view_model::text::bidi::isolated;
 use view_model::text::figures;
 

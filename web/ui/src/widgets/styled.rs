@@ -1,7 +1,7 @@
 //! Views whose stylesheet isn't part of the first download.
 
-use client::page::files;
 use leptos::prelude::*;
+use tab::page::files;
 
 /// Loads a stylesheet, and then draws its children. If that fails, they are better than nothing.
 #[component]

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use crate::state::shown::Shown;
-use client::kinds::room::server::Room;
 use model::settings::Settings;
+use tab::kinds::room::server::Room;
 use view_model::summary::{self, Absence, Badge, Claim, Faults, Help, Observation, Summary};
 
 pub fn follow(

@@ -37,7 +37,6 @@ use leptos::prelude::*;
 use crate::state::live::{Client, Live, Reports};
 use crate::state::results::Results;
 use crate::widgets::action::{ActionStatus, Said};
-use client::page::address::{self, for_host};
 use model::archive::RestoreStep;
 use model::label;
 use model::recording::event::EventCode;
@@ -45,6 +44,7 @@ use model::settings::Settings;
 use model::settings::activity::{Activity, Kind};
 use model::settings::layers::Differences;
 use model::{ApiError, Change, FaultyLink, LinkFault};
+use tab::page::address::{self, for_host};
 use view_model::history::moment::PRESENT;
 use view_model::map::ways::Ways;
 use view_model::nodes::allowed_verbs::{Access, AllowedVerbs};
@@ -131,7 +131,7 @@ impl Controls {
                 Help::ClearLinks => self.configure(Change::clear_links()).await.map(|_| ""),
                 Help::RepairDisks(_) => control.disks.repair_all().await.map(|()| ""),
                 Help::Reload => {
-                    client::page::window::reload();
+                    tab::page::window::reload();
                     Ok("")
                 }
                 Help::RepairArchive => control.archive.set_broken(false).await.map(|()| ""),

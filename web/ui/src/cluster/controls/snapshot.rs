@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use super::Controls;
 use crate::widgets::action::{FollowUp, Said};
-use client::control::snapshots::TIMEOUT_MS;
 use model::{ApiError, Change, NodeStatus};
+use tab::control::snapshots::TIMEOUT_MS;
 use view_model::nodes::menu::compaction;
 use view_model::results::Input;
 

@@ -13,7 +13,7 @@ use crate::widgets::focus::focus;
 use crate::widgets::input::is_touch_screen;
 use crate::widgets::size::is_phone;
 use browser::frame;
-use client::kinds::simulated::stopped_copy_link;
+use tab::kinds::simulated::stopped_copy_link;
 
 #[component]
 pub fn StopTime(controls: Controls) -> impl IntoView {

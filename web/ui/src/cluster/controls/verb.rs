@@ -3,9 +3,9 @@
 use super::Controls;
 use crate::widgets::action::Said;
 use crate::widgets::save;
-use client::control::Control;
 use model::cluster::membership::Goal;
 use model::{ApiError, NodeStatus, Place, Stored};
+use tab::control::Control;
 use view_model::nodes::verb::Verb;
 
 /// Runs a verb. The sentence says what it did.

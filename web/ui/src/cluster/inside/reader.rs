@@ -9,9 +9,9 @@ use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::signal::set_if_changed;
 use browser::clock::ticking_ms;
-use client::control::Control;
 use model::worker::inside::{DiskQuery, ENTRIES_MAX};
 use model::{ApiError, NodeStatus};
+use tab::control::Control;
 use view_model::inside::{Reading, dead_leader};
 
 /// A disk can change without its node's status. So it is also read this often, in milliseconds.

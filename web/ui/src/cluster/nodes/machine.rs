@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::facts::Fact;
 use crate::state::shown::Shown;
 use crate::widgets::look::RoleMark;
-use client::kinds::facts::{self, NodeFacts, Value};
+use tab::kinds::facts::{self, NodeFacts, Value};
 use view_model::nodes::look::Look;
 use view_model::text::figures::{bytes, grouped};
 

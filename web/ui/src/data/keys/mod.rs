@@ -196,7 +196,7 @@ pub fn OtherAddress(shown: Shown) -> impl IntoView {
     let is_empty = move || {
         !shown.is_past() && shown.status(|status| status.nodes.iter().all(|node| node.keys == 0))
     };
-    let other = client::page::address::other_name().filter(|_| shown.capabilities.disks);
+    let other = tab::page::address::other_name().filter(|_| shown.capabilities.disks);
     other.map(|it| {
         view! {
             <p class="hint" data-testid="other-address" hidden=move || !is_empty()>

@@ -10,9 +10,9 @@ use crate::widgets::focus::focus_first;
 use crate::widgets::highlight;
 use crate::widgets::save::save_text;
 use crate::widgets::size::is_phone;
-use client::measure::rows;
 use model::experiments::measure::row::RowId;
 use model::label;
+use tab::measure::rows;
 use view_model::measure::files;
 use view_model::measure::group::Group;
 

@@ -1,9 +1,9 @@
 //! Loads the stories, and remembers how far each has been read.
 
 use browser::web_storage;
-use client::page::{files, linked_file};
 use model::lessons::story::{Story, decode};
 use model::protocol::storage_keys::local;
+use tab::page::{files, linked_file};
 
 pub async fn load() -> Result<Vec<Story>, String> {
     let (bytes, _) = linked_file::part(&files::address("story.txt"), 0)

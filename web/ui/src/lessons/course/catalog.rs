@@ -5,11 +5,11 @@ use leptos::task::spawn_local;
 
 use super::exercises::{self, Exercise};
 use super::{book, finished};
-use client::experiments::Experiment;
 use model::lessons::course::Course;
 use model::lessons::puzzle;
 use model::lessons::story::Story;
 use model::protocol::storage_keys::local;
+use tab::experiments::Experiment;
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Kind {

@@ -3,8 +3,8 @@
 use serde::Deserialize;
 
 use super::{finished, load_json};
-use client::page::address;
 use model::protocol::storage_keys::local;
+use tab::page::address;
 
 /// All fields but id, title, topic and story are parameters of the page.
 #[derive(Clone, Deserialize)]

@@ -12,10 +12,10 @@ use serde::de::DeserializeOwned;
 
 use self::catalog::{Catalog, Lesson};
 use browser::web_storage;
-use client::experiments;
-use client::page::{files, home, linked_file};
 use model::lessons::course::Course;
 use model::protocol::storage_keys::local::{self, VISITED};
+use tab::experiments;
+use tab::page::{files, home, linked_file};
 
 /// # Errors
 /// A sentence that says why the file couldn't be read.

@@ -7,10 +7,10 @@ use leptos::web_sys::MouseEvent;
 use crate::cluster::controls::Controls;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
-use client::page::{address, clusters, window};
 use model::Code;
 use model::api::notice::Cause;
 use model::settings::Simulation;
+use tab::page::{address, clusters, window};
 use view_model::settings::labels;
 
 #[component]

@@ -12,8 +12,8 @@ use super::GuideState;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use browser::frame::is_framed;
-use client::page::lesson_cluster::is_for_lessons;
-use client::page::{clusters, home};
+use tab::page::lesson_cluster::is_for_lessons;
+use tab::page::{clusters, home};
 
 const DOUBLE_CLICK_MS: u32 = 500;
 

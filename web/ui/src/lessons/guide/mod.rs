@@ -26,7 +26,7 @@ use self::welcome::Welcome;
 use crate::state::shown::marked::Marked;
 use crate::state::shown::player::Player;
 use crate::widgets::signal::set_if_changed;
-use client::experiments::{self, CHANGED, Experiment};
+use tab::experiments::{self, CHANGED, Experiment};
 use view_model::navigation::page;
 use view_model::summary::Summary;
 

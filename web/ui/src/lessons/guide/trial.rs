@@ -11,9 +11,9 @@ use crate::state::shown::player::Player;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::signal::set_if_changed;
 use browser::clock;
-use client::experiments::{self, Experiment, Finding, News, Taker};
 use model::protocol::storage_keys::local;
 use model::{ApiError, Code};
+use tab::experiments::{self, Experiment, Finding, News, Taker};
 use view_model::guide::{Done, Now, Progress, verdict};
 use view_model::navigation::page::Subject;
 

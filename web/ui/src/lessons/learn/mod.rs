@@ -19,7 +19,7 @@ use crate::state::shown::Shown;
 use crate::widgets::focus::focus_first;
 use model::label;
 
-use client::page::{address, files};
+use tab::page::{address, files};
 
 /// An address that ends with this opens the dialog.
 const FRAGMENT: &str = "#learn";

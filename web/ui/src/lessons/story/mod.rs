@@ -155,7 +155,7 @@ fn Steps(reader: Reader) -> impl IntoView {
     };
     view! {
         <header>
-            <a class="brand" href=client::page::home::link() translate="no">
+            <a class="brand" href=tab::page::home::link() translate="no">
                 "tabraft"
             </a>
             <Chapters reader topic=Signal::derive(topic) />

@@ -8,11 +8,11 @@ use leptos::prelude::*;
 
 use crate::lessons::course::book;
 use crate::state::live::Client;
-use client::page::address;
 use model::lessons::story::question::{Pick, Question};
 use model::lessons::story::scene::{Frame, Scene};
 use model::lessons::story::{Script, Step, Story};
 use model::protocol::simulated::ToSimulation;
+use tab::page::address;
 
 /// What the reader has done about a question.
 #[derive(Clone, Default)]

@@ -7,10 +7,10 @@ use crate::state::live::Client;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::disturbance::DisturbanceWarning;
 use crate::widgets::progress::Working;
-use client::moving::compare::Side;
-use client::moving::{Move, Way};
-use client::page::address;
 use model::{Work, settings};
+use tab::moving::compare::Side;
+use tab::moving::{Move, Way};
+use tab::page::address;
 use view_model::linearizability;
 use view_model::text::figures::{count, duration, grouped};
 

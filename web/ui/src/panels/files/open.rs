@@ -7,8 +7,8 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::state::live::Client;
-use client::Cluster;
 use model::ApiError;
+use tab::Cluster;
 
 /// The files of an input, or of what is dragged.
 pub fn files_of(holder: &JsValue) -> Vec<File> {

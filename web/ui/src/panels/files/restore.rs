@@ -8,10 +8,10 @@ use leptos::web_sys::SubmitEvent;
 use super::open::files_of;
 use crate::state::live::Client;
 use crate::widgets::action::{ActionMessage, ActionStatus, Said};
-use client::control::snapshots::default_nodes;
 use model::api::status::NODES_MAX;
 use model::settings::cluster_name;
 use model::{Code, Restored, label};
+use tab::control::snapshots::default_nodes;
 use view_model::text::figures;
 use view_model::text::number::{self, COUNT};
 

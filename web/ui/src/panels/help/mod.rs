@@ -5,7 +5,7 @@ pub mod glossary;
 use leptos::prelude::*;
 
 use crate::panels::frame::PanelButton;
-use client::page::files;
+use tab::page::files;
 use view_model::navigation::panel::Panel;
 
 const MANUAL: &str = "manual/index.html";

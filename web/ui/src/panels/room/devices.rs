@@ -7,9 +7,9 @@ use leptos::prelude::*;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use client::kinds::room::server::{Device, Room};
-use client::kinds::room::teacher::Skipped;
 use model::{ApiError, Status};
+use tab::kinds::room::server::{Device, Room};
+use tab::kinds::room::teacher::Skipped;
 
 /// With a longer round trip, a voter may cause elections. These begin after ten ticks.
 const SLOW_TICKS: f64 = 3.0;

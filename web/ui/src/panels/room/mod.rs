@@ -10,7 +10,7 @@ use crate::state::live::Client;
 use crate::state::navigation::Navigation;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use client::kinds::room::server::Room;
+use tab::kinds::room::server::Room;
 use view_model::navigation::panel::Panel;
 
 /// The room as it is now.

@@ -15,11 +15,6 @@ use tabraft::check::journal::Standing;
 
 use crate::widgets::signal::set_if_changed;
 use browser::clock;
-use client::Cluster;
-use client::control::endurance::Board;
-use client::kinds::facts::NodeFacts;
-use client::measure::Progress;
-use client::state::capabilities::Capabilities;
 use model::api::notice::Notice;
 use model::archive::ArchiveStatus;
 use model::experiments::ledger::Ledger;
@@ -27,6 +22,11 @@ use model::recording::message::Message;
 use model::recording::point::Ending;
 use model::recording::telemetry::Timer;
 use model::worker::inside::DiskPage;
+use tab::Cluster;
+use tab::control::endurance::Board;
+use tab::kinds::facts::NodeFacts;
+use tab::measure::Progress;
+use tab::state::capabilities::Capabilities;
 
 use model::api::reset::Stage;
 use model::api::speed::{Figures, Load};

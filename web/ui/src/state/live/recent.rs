@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
 use super::{Client, Live};
-use client::control::recent::RecentRecord;
+use tab::control::recent::RecentRecord;
 use view_model::history::events;
 use view_model::run::recent;
 

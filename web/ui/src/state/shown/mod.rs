@@ -19,8 +19,6 @@ use tabraft::node::{Election, Refused, Rules};
 
 use crate::state::live::{Live, sorted_ids};
 use crate::widgets::visibility::page_visible;
-use client::kinds::facts::NodeFacts;
-use client::state::capabilities::Capabilities;
 use model::archive::ArchiveStatus;
 use model::cluster::windows::WindowStatus;
 use model::protocol::simulated::{Coming, Moment};
@@ -32,6 +30,8 @@ use model::recording::telemetry::Heartbeat;
 use model::settings::Settings;
 use model::worker::inside::DiskPage;
 use model::{FaultyLink, NodeStatus, Status};
+use tab::kinds::facts::NodeFacts;
+use tab::state::capabilities::Capabilities;
 use view_model::history::History;
 use view_model::history::moment::PRESENT;
 use view_model::history::pace::Pace;

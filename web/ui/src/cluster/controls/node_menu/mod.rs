@@ -148,7 +148,7 @@ fn facts(node: NodeControls, actions: Actions, status: Memo<NodeStatus>) -> Memo
     let controls = node.controls;
     let live = controls.live;
     let is_in_node_view = untrack(|| actions.navigation.is_open(Menu::NodeView(node.id)));
-    let snapshot_lesson = client::experiments::list()
+    let snapshot_lesson = tab::experiments::list()
         .into_iter()
         .find(|experiment| experiment.id == SNAPSHOT_LESSON)
         .map(|experiment| LessonLink {

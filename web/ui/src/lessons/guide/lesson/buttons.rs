@@ -11,10 +11,10 @@ use crate::lessons::guide::trial::{Phase, Trial};
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::control::find;
-use client::experiments::Experiment;
 use leptos::html;
 use leptos::web_sys::HtmlElement;
 use model::label;
+use tab::experiments::Experiment;
 use view_model::navigation::control::Control;
 use wasm_bindgen::JsCast;
 

@@ -6,9 +6,9 @@ use std::collections::VecDeque;
 use futures_util::future::join_all;
 use leptos::prelude::*;
 
-use client::Cluster;
 use model::experiments::load::test_keys::OTHERS_MAX;
 use model::{ApiError, CallOptions};
+use tab::Cluster;
 use tabraft::kv::page::{Query, Row, Values};
 
 /// Oldest first.

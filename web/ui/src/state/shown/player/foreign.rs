@@ -10,10 +10,10 @@ use trace_check::{Place, Recording, lines};
 
 use super::Player;
 use browser::{clock, deflate};
-use client::page::linked_file;
-use client::page::saved_file::{TRACE_MAX, too_large};
 use model::Code;
 use model::api::notice::Cause;
+use tab::page::linked_file;
+use tab::page::saved_file::{TRACE_MAX, too_large};
 use view_model::run::Run;
 use view_model::run::trace;
 use view_model::text::node_names;
