@@ -244,6 +244,7 @@ pub async fn a_follower_needs_a_snapshot(case: &Case) -> Result<()> {
 /// The buttons that add a node are busy until it has joined.
 pub async fn a_second_press_adds_no_second_node(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&tick_ms=200").await?;
+    tab.shows_badge("healthy").await?;
     tab.reveal("add-node").await?;
     let press = "for (const id of ['add-node', 'add-node', 'add-learner']) {
         document.querySelector(`[data-testid=${id}]`).click();
