@@ -324,7 +324,7 @@ declare namespace Tabraft {
     node: number;
     /**
      * What happened. Scripts should compare this field. Later versions may add codes to these: `role`, `stepped-down`, `leader-ended`, `salvaged`,
-     * `not-salvaged`, `crashed`, `failed`, `restarted`, `overslept`, `revived`, `not-revived`, `not-stopped`, `recovered`, `snapshot-taken`,
+     * `not-salvaged`, `crashed`, `failed`, `restarted`, `overslept`, `revived`, `not-revived`, `recovered`, `snapshot-taken`,
      * `snapshot-installed`, `members`, `removed`, `disk`, `disk-full`, `wiped`, `corrupted`, `links`, `configured`, `endpoint`, `problem`,
      * `tab-closed`, `tab-reloaded`, `paused`, `resumed`, `stopped`, `handed-over`, `archive`, `restored`, `counter-stopped`.
      */

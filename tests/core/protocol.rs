@@ -17,6 +17,7 @@ const TAB_PROTOCOLS: &[(u32, u32)] = &[
     (18, 0xc282fb76),
     (19, 0xe0c73a8d),
     (20, 0xc8e726f7),
+    (21, 0xe003de0a),
 ];
 const BUILDS: &[(u32, u32)] = &[(18, 0x011ad504), (19, 0xe194301b)];
 
@@ -56,6 +57,6 @@ fn changed_messages_of_workers_have_a_new_version() {
 #[test]
 fn a_shape_reaches_the_last_variant_of_nested_enums() {
     let lines = shape::<TabEnvelope>();
-    assert!(lines.contains(".word.Call.action.Do.FindWrite.after: integer"));
+    assert!(lines.contains(".word.Call.call.Do.FindWrite.after: integer"));
     assert!(lines.contains(".word.Result.result.Ok.Archive.status.state.newer: nothing"));
 }

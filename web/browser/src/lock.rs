@@ -289,15 +289,35 @@ pub enum LockState {
     Pending,
 }
 
+/// All locks of the origin at one moment.
 #[derive(Deserialize)]
-struct Snapshot {
-    held: Vec<Entry>,
-    pending: Vec<Entry>,
+pub struct Snapshot {
+    pub held: Vec<Entry>,
+    /// The requests that wait, in queue order.
+    pub pending: Vec<Entry>,
 }
 
 #[derive(Deserialize)]
-struct Entry {
-    name: String,
+pub struct Entry {
+    pub name: String,
+    /// A room's locks have none.
+    mode: Option<String>,
+}
+
+impl Entry {
+    pub fn is_shared(&self) -> bool {
+        self.mode.as_deref() == Some("shared")
+    }
+}
+
+/// # Errors
+/// As [`acquire`].
+pub async fn snapshot() -> Result<Snapshot, LockError> {
+    let asked = manager()?.query().map_err(|error| refused(&error))?;
+    let snapshot = JsFuture::from(asked)
+        .await
+        .map_err(|error| refused(&error))?;
+    serde_wasm_bindgen::from_value(snapshot).map_err(|error| LockError::Refused(error.to_string()))
 }
 
 /// Lists all locks of the origin: first those that are held, then the pending requests in queue order.
@@ -305,12 +325,7 @@ struct Entry {
 /// # Errors
 /// As [`acquire`].
 pub async fn query() -> Result<Vec<(String, LockState)>, LockError> {
-    let asked = manager()?.query().map_err(|error| refused(&error))?;
-    let snapshot = JsFuture::from(asked)
-        .await
-        .map_err(|error| refused(&error))?;
-    let snapshot: Snapshot = serde_wasm_bindgen::from_value(snapshot)
-        .map_err(|error| LockError::Refused(error.to_string()))?;
+    let snapshot = snapshot().await?;
     let held = snapshot.held.into_iter().map(|e| (e.name, LockState::Held));
     let pending = snapshot.pending.into_iter();
     Ok(held

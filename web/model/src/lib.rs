@@ -8,6 +8,7 @@
 //! - [`cluster`]: which nodes run, and the state machines for membership and automatic restarts
 //! - [`settings`]: URL parameters, the settings that can change, and the activities that change them for a while
 //! - [`protocol`]: the channels, locks and messages of tabs and workers
+//! - [`tab`]: the decisions of a tab about where the nodes run
 //! - [`worker`]: the decisions of a node's worker, and what it reports
 //! - [`outcome`]: finds out what became of a write that got no answer
 //! - [`archive`]: keeps the committed log outside the nodes, and makes new nodes from it
@@ -28,6 +29,7 @@ pub mod outcome;
 pub mod protocol;
 pub mod recording;
 pub mod settings;
+pub mod tab;
 pub mod worker;
 
 pub use self::api::calls::{CallOptions, Consistency, Written};

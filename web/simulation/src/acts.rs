@@ -20,9 +20,7 @@ impl Stage {
         match envelope.message {
             _ if envelope.protocol != TAB_PROTOCOL => {}
             TabMessage::Hello => self.reports.repeat(),
-            TabMessage::Call {
-                id, node, action, ..
-            } => self.call(envelope.from, id, node, action),
+            TabMessage::Call { id, node, call, .. } => self.call(envelope.from, id, node, call),
             _ => {}
         }
     }

@@ -12,7 +12,7 @@ use super::events::sent_message;
 use super::recording::Act;
 use super::stage::{ONLY_MOVES, Stage};
 use model::experiments::load::test_keys;
-use model::protocol::messages::{Action, CommandResult, NodeCommand, Reply, TabMessage};
+use model::protocol::messages::{CommandResult, NodeCall, NodeCommand, Reply, TabMessage};
 use model::protocol::names::TabId;
 use model::protocol::simulated::IDENTITY;
 use model::recording::event::Occurrence;
@@ -36,7 +36,7 @@ pub struct Postponed {
 }
 
 impl Stage {
-    pub(super) fn call(&mut self, from: TabId, id: u64, node: NodeId, action: Action) {
+    pub(super) fn call(&mut self, from: TabId, id: u64, node: NodeId, action: NodeCall) {
         let call = Call { from, id };
         if let Some(refusal) = self.refusal(node, action) {
             return self.answer(call, refusal);
@@ -44,9 +44,9 @@ impl Stage {
         // Looking changes nothing, so it isn't part of the run.
         if !matches!(
             action,
-            Action::Sync
-                | Action::ReadDisk(_)
-                | Action::Do(
+            NodeCall::Sync
+                | NodeCall::ReadDisk(_)
+                | NodeCall::Do(
                     NodeCommand::Memory(_)
                         | NodeCommand::Entry(_)
                         | NodeCommand::NewestKeys
@@ -68,7 +68,7 @@ impl Stage {
             .map_or(0, |host| host.disk.delay_ms);
         self.carry_out(Some(call), node, action);
         self.record(None);
-        if matches!(action, Action::Do(NodeCommand::Disk(fault)) if (fault.delay_ms as u64) < delay_ms)
+        if matches!(action, NodeCall::Do(NodeCommand::Disk(fault)) if (fault.delay_ms as u64) < delay_ms)
         {
             self.release_write(node);
         }
@@ -87,10 +87,10 @@ impl Stage {
     }
 
     /// `call` is who waits for the answer.
-    pub(super) fn carry_out(&mut self, call: Option<Call>, node: NodeId, action: Action) {
+    pub(super) fn carry_out(&mut self, call: Option<Call>, node: NodeId, action: NodeCall) {
         let done = match action {
-            Action::Do(NodeCommand::Snapshot) => return self.take_snapshot(call, node),
-            Action::Do(command) => self.command(node, command),
+            NodeCall::Do(NodeCommand::Snapshot) => return self.take_snapshot(call, node),
+            NodeCall::Do(command) => self.command(node, command),
             _ => self.control(node, action),
         };
         if let Some(call) = call {
@@ -106,17 +106,17 @@ impl Stage {
     }
 
     /// Why a call has no effect.
-    fn refusal(&self, id: NodeId, action: Action) -> Option<Reply> {
+    fn refusal(&self, id: NodeId, action: NodeCall) -> Option<Reply> {
         match (self.running().contains(&id), action) {
-            (true, Action::Start) => Some(Err(ApiError::already_running(id))),
-            (true, _) | (false, Action::Start | Action::ReadDisk(_)) => None,
+            (true, NodeCall::Start) => Some(Err(ApiError::already_running(id))),
+            (true, _) | (false, NodeCall::Start | NodeCall::ReadDisk(_)) => None,
             (false, _) => Some(Err(ApiError::not_running(id))),
         }
     }
 
-    fn control(&mut self, id: NodeId, action: Action) -> Reply {
+    fn control(&mut self, id: NodeId, action: NodeCall) -> Reply {
         match action {
-            Action::Start => {
+            NodeCall::Start => {
                 self.stopped.remove(&id);
                 // As in a new worker, the disk works again.
                 self.set_disk(id, DiskFault::default());
@@ -133,21 +133,21 @@ impl Stage {
                     return Err(ApiError::new(Code::Failed, sentence));
                 }
             }
-            Action::Crash => {
+            NodeCall::Crash => {
                 self.world.crash(id, false);
                 self.record(None);
                 self.event(id, 0, Occurrence::Crashed, self.stamp().next());
                 self.lose_messages_in_old_editions(id);
             }
             // Like a tab that is closed in the ordinary way: the current write is completed.
-            Action::Stop | Action::HandOver => {
+            NodeCall::Stop | NodeCall::HandOver => {
                 self.world.crash(id, true);
                 self.stopped.insert(id);
                 self.record(None);
                 self.event(id, 0, Occurrence::Stopped, self.stamp().next());
                 self.lose_messages_in_old_editions(id);
             }
-            Action::Pause { ms } => {
+            NodeCall::Pause { ms } => {
                 if !self.is_paused(id) {
                     self.event(id, 0, Occurrence::Paused, self.stamp().next());
                 }
@@ -156,21 +156,21 @@ impl Stage {
                 let at = ms.map_or(u64::MAX, |ms| now + ms as u64);
                 self.postponed.resumes.insert(id, at);
             }
-            Action::Resume => {
+            NodeCall::Resume => {
                 self.postponed.resumes.remove(&id);
                 self.resume_node(id);
             }
-            Action::ReadArchive(_) | Action::ArchiveStatus { .. } => {
+            NodeCall::ReadArchive(_) | NodeCall::ArchiveStatus { .. } => {
                 return Err(ApiError::wrong_answer());
             }
-            Action::ReadDisk(query) => {
+            NodeCall::ReadDisk(query) => {
                 let page = self.world.hosts.get(&id).map(|host| {
                     DiskPage::from_tables(IDENTITY, id, host.life(), &host.disk.tables, query)
                 });
                 return Ok(CommandResult::Disk(Box::new(page.unwrap_or_default())));
             }
             // The page has already said everything, and commands are carried out elsewhere.
-            Action::Sync | Action::Do(_) => {}
+            NodeCall::Sync | NodeCall::Do(_) => {}
         }
         Ok(CommandResult::Nothing)
     }
@@ -311,7 +311,7 @@ mod tests {
 
     #[test]
     fn messages_survive_their_sender() {
-        for action in [Action::Crash, Action::Stop] {
+        for action in [NodeCall::Crash, NodeCall::Stop] {
             let mut stage = stage();
             stage.restart("1-1-1".to_owned());
             let slow = LinkFault {
@@ -331,7 +331,7 @@ mod tests {
 
     #[test]
     fn only_a_stop_finishes_the_current_disk_write() {
-        for (action, vote) in [(Action::Crash, 0), (Action::Stop, 1)] {
+        for (action, vote) in [(NodeCall::Crash, 0), (NodeCall::Stop, 1)] {
             let mut stage = stage();
             stage.restart("1-1-1".to_owned());
             stage.finish_writes(1);

@@ -176,7 +176,7 @@ mod tests {
     use super::*;
     use crate::recording::Act;
     use crate::stage::tests::{run, stage};
-    use model::protocol::messages::Action;
+    use model::protocol::messages::NodeCall;
     use model::protocol::simulated::ToSimulation;
 
     fn times(stage: &Stage) -> Vec<u64> {
@@ -195,7 +195,7 @@ mod tests {
     fn a_moment_is_the_same_from_a_checkpoint_as_from_the_beginning() {
         let mut stage = stage();
         run(&mut stage, 21_000);
-        stage.act(Act::Call(1, Action::Crash));
+        stage.act(Act::Call(1, NodeCall::Crash));
         let middle = run(&mut stage, 25_000);
         let end = run(&mut stage, 43_000);
         prepare_all(&mut stage);
@@ -220,7 +220,7 @@ mod tests {
         let end = run(&mut stage, 33_000);
         prepare_all(&mut stage);
         stage.handle(ToSimulation::GoTo(22_000.0));
-        stage.act(Act::Call(1, Action::Crash));
+        stage.act(Act::Call(1, NodeCall::Crash));
         let other = run(&mut stage, 33_000);
         assert_ne!(other, end);
         prepare_all(&mut stage);

@@ -348,7 +348,7 @@ mod tests {
     use super::*;
     use crate::recording::Act;
     use crate::stage::tests::{run, stage};
-    use model::protocol::messages::Action;
+    use model::protocol::messages::NodeCall;
     use model::protocol::simulated::ToSimulation;
 
     #[test]
@@ -411,8 +411,8 @@ mod tests {
     fn ends_keep_their_reasons_when_a_run_continues_from_them() {
         let mut stage = stage();
         run(&mut stage, 2_000);
-        stage.act(Act::Call(1, Action::Crash));
-        stage.act(Act::Call(2, Action::Stop));
+        stage.act(Act::Call(1, NodeCall::Crash));
+        stage.act(Act::Call(2, NodeCall::Stop));
         run(&mut stage, 3_000);
         stage.handle(ToSimulation::GoTo(2_000.0));
         let ends = stage.take_points().into_iter().filter(Point::is_end);
@@ -424,7 +424,7 @@ mod tests {
 
     #[test]
     fn an_end_comes_before_the_messages_that_it_loses_in_edition_4() {
-        for action in [Action::Crash, Action::Stop] {
+        for action in [NodeCall::Crash, NodeCall::Stop] {
             let mut stage = stage();
             stage.restart("1-1-1".to_owned());
             stage.begin.start.edition = 4;
@@ -452,7 +452,7 @@ mod tests {
                 break point.node;
             }
         };
-        stage.act(Act::Call(candidate, Action::Crash));
+        stage.act(Act::Call(candidate, NodeCall::Crash));
         let end = stage.take_points().into_iter().find(Point::is_end).unwrap();
         assert_eq!(
             end.state.map(|state| (state.term, state.vote)),

@@ -7,7 +7,7 @@ use tabraft::sim::meddling::Meddling;
 use tabraft::wire::NodeId;
 
 use model::FaultyLink;
-use model::protocol::messages::Action;
+use model::protocol::messages::NodeCall;
 use model::protocol::simulated::RunName;
 use model::settings::change::{Conditions, Live};
 
@@ -26,7 +26,7 @@ pub enum Act {
         to: NodeId,
         envelope: Vec<u8>,
     },
-    Call(NodeId, Action),
+    Call(NodeId, NodeCall),
     Inform(Live, Vec<FaultyLink>),
     Meddle(EventId, Meddling),
     ExpireTimer(NodeId),

@@ -124,7 +124,11 @@ impl Stage {
         let running = self.running();
         for id in self.reports.running.difference(&running) {
             let problem = self.world.hosts.get(id).and_then(problem_of);
-            self.send(TabMessage::Ended { node: *id, problem });
+            self.send(TabMessage::Ended {
+                node: *id,
+                end: None,
+                problem,
+            });
         }
         self.publish_lost_disks();
         // Slow time moves in fractions of a millisecond, too.
@@ -165,7 +169,11 @@ impl Stage {
             };
             let sentence = format!("Its disk {reason}, so it can't run under this id again.");
             let problem = Some(ApiError::new(code, sentence));
-            self.send(TabMessage::Ended { node, problem });
+            self.send(TabMessage::Ended {
+                node,
+                end: None,
+                problem,
+            });
         }
     }
 

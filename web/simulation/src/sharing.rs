@@ -12,7 +12,7 @@ use super::travel::TOO_LONG;
 use crate::port;
 use model::FaultyLink;
 use model::api::status::NODES_MAX;
-use model::protocol::messages::{Action, NodeCommand};
+use model::protocol::messages::{NodeCall, NodeCommand};
 use model::protocol::simulated::Start;
 use model::settings::Settings;
 use model::settings::change::{Change, Live};
@@ -121,9 +121,9 @@ fn is_act(act: &Act) -> bool {
     match act {
         Act::Conditions(conditions) => is_tick(conditions.tick_ms),
         Act::Inform(live, links) => is_live(live) && links.iter().all(is_link),
-        Act::Call(_, Action::Pause { ms: Some(ms) }) => is_time(*ms),
-        Act::Call(_, Action::Do(NodeCommand::Configure(live))) => is_live(live),
-        Act::Call(_, Action::Do(NodeCommand::Disk(fault))) => is_time(fault.delay_ms),
+        Act::Call(_, NodeCall::Pause { ms: Some(ms) }) => is_time(*ms),
+        Act::Call(_, NodeCall::Do(NodeCommand::Configure(live))) => is_live(live),
+        Act::Call(_, NodeCall::Do(NodeCommand::Disk(fault))) => is_time(fault.delay_ms),
         Act::Meddle(_, tabraft::sim::meddling::Meddling::Delay(ms)) => is_time(*ms as f64),
         _ => true,
     }
@@ -195,7 +195,7 @@ mod tests {
     fn a_saved_run_opens_at_the_same_moment() {
         let mut one = stage();
         run(&mut one, 2_000);
-        one.act(Act::Call(1, Action::Crash));
+        one.act(Act::Call(1, NodeCall::Crash));
         run(&mut one, 4_000);
         let file = one.save().expect("a run");
 

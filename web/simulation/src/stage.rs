@@ -547,7 +547,7 @@ pub(super) fn fault_of(link: &FaultyLink) -> ((NodeId, NodeId), LinkFault) {
 #[cfg(test)]
 pub mod tests {
     use super::*;
-    use model::protocol::messages::Action;
+    use model::protocol::messages::NodeCall;
     use model::settings::Settings;
 
     pub fn stage() -> Stage {
@@ -594,7 +594,7 @@ pub mod tests {
         let mut stage = stage();
         run(&mut stage, 3_000);
         let old = leader(&stage).expect("a leader");
-        stage.act(Act::Call(old, Action::Crash));
+        stage.act(Act::Call(old, NodeCall::Crash));
         let middle = run(&mut stage, 4_000);
         let end = run(&mut stage, 9_000);
         assert_ne!(leader(&stage), Some(old));
@@ -617,7 +617,7 @@ pub mod tests {
         let end = run(&mut stage, 5_000);
         let old = leader(&stage).expect("a leader");
         stage.handle(ToSimulation::GoTo(3_000.0));
-        stage.act(Act::Call(old, Action::Crash));
+        stage.act(Act::Call(old, NodeCall::Crash));
         run(&mut stage, 5_000);
         assert_ne!(leader(&stage), Some(old));
         assert_eq!(stage.runs.number(), 2);
@@ -674,7 +674,7 @@ pub mod tests {
                 break id;
             }
         };
-        stage.act(Act::Call(id, Action::Crash));
+        stage.act(Act::Call(id, NodeCall::Crash));
         assert_ne!(writer(&mut stage), Some(id));
     }
 

@@ -20,6 +20,7 @@ use crate::state::PageState;
 use crate::time::Time;
 use model::api::notice::Cause;
 use model::settings::layers::Layers;
+use model::tab::Event;
 use model::{ApiError, Status, Update};
 
 /// The page's buttons and `window.tabraft` both call these handles.
@@ -137,9 +138,7 @@ fn end_when_left(kind: &'static dyn ClusterKind) {
         |event: &_| Reflect::get(event, &"persisted".into()).is_ok_and(|kept| kept.is_truthy());
     window::on_event("pagehide", move |event| {
         if let Some(control) = kind.control() {
-            control
-                .peers
-                .announce_tab_end(&control.local.workers.running());
+            control.peers.tab.send(Event::Leaving);
         }
         if is_kept(&event) {
             kind.end();

@@ -1,7 +1,7 @@
 //! The page's side of the cluster. Every tab is a client, whether it hosts nodes or not.
 //!
 //! This crate connects state machines to the browser's channels, workers, locks and timers. The
-//! decisions are made in [`tabraft::client`], [`model::cluster::membership`] and [`model::cluster::revival`].
+//! decisions are made in [`tabraft::client`], [`model::tab`] and [`model::cluster::membership`].
 //!
 //! [`Cluster`] has a small handle for each topic. A handle owns its state, and knows only the
 //! handles that it needs. All live as long as the page, so they are `&'static`. Each module uses

@@ -66,7 +66,6 @@ pub const CASES: &[Entry] = &[
     // It measures memory.
     entry!(CHROMIUM, archive::archive_long).alone(),
     entry!(CHROMIUM, slow_disks::slow_and_hung_disks).waiting(),
-    entry!(CHROMIUM, slow_disks::a_late_shutdown_lasts).waiting(),
     entry!(CHROMIUM, slow_disks::one_of_two_removed),
     entry!(CHROMIUM, slow_disks::stopped_after_a_long_pause).waiting(),
     entry!(CHROMIUM of BOTH, databases::closed_databases),

@@ -32,19 +32,6 @@ pub async fn nodes_return_to_the_page_they_left(case: &Case) -> Result<()> {
     Ok(())
 }
 
-/// A node that moves starts anew, so the list must say that its pause has ended.
-pub async fn a_move_says_that_it_ends_a_pause(case: &Case) -> Result<()> {
-    let page = case.open_healthy(3, "&tick_ms=200").await?;
-    let windows = open_all(case, &page, 3).await?;
-    page.call("pause", json!([2])).await?;
-    page.sees_state(2, "paused").await?;
-    windows[0].press("outside-bring-back").await?;
-    are_closed(case, &windows).await?;
-    page.healthy(3).await?;
-    page.until("the('results').textContent.includes('Node 2 is no longer paused')")
-        .await
-}
-
 /// Open tabs have rows about a closed one, so a new tab doesn't get its name.
 pub async fn names_of_closed_tabs_are_not_reused(case: &Case) -> Result<()> {
     let open_as = async |name: &str| {

@@ -114,6 +114,11 @@ impl ApiError {
         .with_past(format!("Node {id} was already running."))
     }
 
+    /// The notice for a node that this error has kept from starting.
+    pub fn of_start(&self, id: u64) -> String {
+        format!("Node {id} could not be started. {}", self.message)
+    }
+
     pub fn not_member(id: u64) -> Self {
         Self::new(
             Code::NotMember,

@@ -1,4 +1,4 @@
-//! What a tab knows and decides about the nodes. The crate `client` connects these state machines to the browser.
+//! What a tab knows about the nodes, and the rules by which it changes them. [`crate::tab`] builds on these.
 //!
 //! - [`state`]: which nodes run, who leads, and why a call can't succeed
 //! - [`membership`]: adds, promotes, removes and replaces members

@@ -16,7 +16,7 @@ use crate::protocol::names::TabId;
 use crate::recording::command::CommandAt;
 use crate::recording::entry::EntryAt;
 use crate::recording::event::Occurrence;
-use crate::recording::point::Point;
+use crate::recording::point::{Ending, Point};
 use crate::recording::telemetry::{Heartbeat, Telemetry};
 use crate::recording::turn::AsOf;
 use crate::settings::change::{Conditions, Live};
@@ -182,7 +182,7 @@ pub struct TabEnvelope {
 }
 
 /// The version of the messages between tabs. `tests/core/protocol.rs` fails if they change and this doesn't.
-pub const TAB_PROTOCOL: u32 = 20;
+pub const TAB_PROTOCOL: u32 = 21;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {
@@ -190,7 +190,7 @@ pub enum TabMessage {
     Hello,
     /// From a worker: the status of its node. `from` is the tab that hosts it.
     Status(Box<NodeStatus>, Telemetry, AsOf),
-    /// From a worker: what has happened since the last of these. From a page: why it ended a node.
+    /// From a worker: what has happened since the last of these.
     Points(#[serde(with = "crate::recording::packed_points")] Vec<Point>),
     /// From a worker: the answer to [`WANTS_SAMPLE`].
     Heartbeat(Heartbeat),
@@ -201,9 +201,11 @@ pub enum TabMessage {
         at_ms: f64,
         what: Occurrence,
     },
-    /// From a page: its node has stopped, and why if it gave up.
+    /// From a page: its worker of this node is gone, and why if it gave up. A worker that never ran the node has no `end`,
+    /// nor has a simulated node.
     Ended {
         node: u64,
+        end: Option<End>,
         problem: Option<ApiError>,
     },
     /// From a page, for a new tab: this node doesn't run, and ran there last.
@@ -214,13 +216,20 @@ pub enum TabMessage {
     Settings(layers::Message),
     /// The origin's record of the cluster has changed.
     Record,
+    /// The sender is about to record that a node is stopped, or no longer is. If it ends before it can say that it has, the
+    /// other tabs must read the record.
+    Marking,
     /// The record now says that `node` was stopped on purpose, or no longer says so. This is
     /// announced because a tab that would revive the node has no time to read the record.
     Stopped { node: u64, stopped: bool },
     /// Asks this tab to close.
     Close { tab: TabId },
-    /// This tab should start a node that ran there last.
-    Restart { tab: TabId, node: u64 },
+    /// This tab should start a node, unless it gets this message only after that time, in Unix milliseconds.
+    Restart {
+        tab: TabId,
+        node: u64,
+        until_ms: f64,
+    },
     /// The sender is this node's window, or else an ordinary page.
     Window {
         node: Option<u64>,
@@ -241,19 +250,29 @@ pub enum TabMessage {
     Ledger(Ledger),
     /// All data of this node was deleted.
     Wiped { node: u64, at_ms: f64 },
-    /// To the tab that hosts `node`, which must answer within `timeout_ms`.
+    /// To the tab that runs this epoch of `node`, or any epoch if there is none. It must answer within `timeout_ms`.
     Call {
         id: u64,
         node: u64,
-        action: Action,
+        epoch: Option<u64>,
+        call: NodeCall,
         timeout_ms: u32,
     },
-    /// To tab `to`: the result of its call.
+    /// To tab `to`: the result of its call. That tab sends it itself to withdraw the call.
     Result { to: TabId, id: u64, result: Reply },
 }
 
+/// How and when an epoch of a node has ended. The time is in Unix milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Action {
+pub struct End {
+    pub epoch: u64,
+    pub ending: Ending,
+    pub at_ms: f64,
+}
+
+/// What a page can ask of the tab that hosts a node.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub enum NodeCall {
     /// Only for a simulated cluster: other nodes are started by the tab that is to host them.
     Start,
     Stop,

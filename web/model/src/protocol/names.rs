@@ -204,6 +204,12 @@ pub fn node_of_lock(cluster: &str, lock: &str) -> Option<u64> {
     lock.strip_prefix(&prefix)?.parse().ok()
 }
 
+/// The node whose [`alive_lock_for_pages`] this is.
+pub fn node_of_alive_lock(cluster: &str, lock: &str) -> Option<u64> {
+    let prefix = format!("tabraft:{cluster}:watch:");
+    lock.strip_prefix(&prefix)?.parse().ok()
+}
+
 #[test]
 fn each_tab_has_its_own_name_or_none() {
     let all: std::collections::BTreeSet<String> = (0..TAB_NAMES).map(nth_tab_name).collect();

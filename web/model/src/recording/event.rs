@@ -87,9 +87,6 @@ pub enum Occurrence {
     NotRevived {
         reason: String,
     },
-    NotStopped {
-        reason: String,
-    },
     Disk(DiskFault),
     Wiped {
         is_member: bool,
@@ -243,7 +240,6 @@ impl Occurrence {
             Self::Overslept { .. } => EventCode::Overslept,
             Self::Revived => EventCode::Revived,
             Self::NotRevived { .. } => EventCode::NotRevived,
-            Self::NotStopped { .. } => EventCode::NotStopped,
             Self::Disk(DiskFault { full: true, .. }) => EventCode::DiskFull,
             Self::Disk(_) => EventCode::Disk,
             Self::Wiped { .. } => EventCode::Wiped,
@@ -365,7 +361,6 @@ impl Occurrence {
             Self::NotRevived { reason } => {
                 format!("Node {node} could not be restarted. {reason}")
             }
-            Self::NotStopped { reason } => format!("Node {node} could not be stopped. {reason}"),
             Self::Disk(fault) => disk_sentence(node, fault),
             Self::Wiped { is_member: true } => {
                 format!("Node {node}'s disk was wiped, so it has forgotten its vote.")

@@ -3,11 +3,15 @@
 use futures_util::future::LocalBoxFuture;
 
 use super::peers::Peers;
-use crate::workers::WorkerEvent;
-use model::ApiError;
 use model::settings::Settings;
+use model::tab::Kind;
+use model::{ApiError, Code};
 
 pub(crate) trait Backend {
+    fn kind(&self) -> Kind {
+        Kind::Tabs
+    }
+
     /// How many bytes of keys and values a page may have in flight, for each kind of request.
     fn window_bytes(&self) -> usize {
         8 << 20
@@ -37,10 +41,11 @@ pub(crate) trait Backend {
         None
     }
 
-    /// Sees what happens to a worker of this page first, and may replace the event.
-    fn on_worker_event(&self, _id: u64, event: WorkerEvent) -> WorkerEvent {
-        event
-    }
+    /// A node now runs in this page.
+    fn on_started(&self, _id: u64) {}
+
+    /// A worker of this page has given up.
+    fn on_failed(&self, _id: u64, _code: Code) {}
 
     /// Fails with `DENIED` if this page may not change the members.
     fn check_change_of_members(&self) -> Result<(), ApiError> {

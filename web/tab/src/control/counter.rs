@@ -22,6 +22,7 @@ use model::api::notice::Cause;
 use model::experiments::ledger::{Ledger, Outcome, Step, TICK_MS};
 use model::protocol::messages::TabMessage;
 use model::protocol::names::TabId;
+use model::tab::Finding;
 use model::{ApiError, CallOptions, Update};
 use storage::registry::RegistryError;
 
@@ -134,7 +135,7 @@ impl Counter {
             return;
         }
         if ledger.is_on && !ledger.writer().is_empty() {
-            self.peers.watch_tab(ledger.writer());
+            self.peers.learn(Finding::Tab(ledger.writer().clone()));
         }
         if !ledger.is_on {
             self.database.close();

@@ -3,12 +3,12 @@
 use super::archive::Archive;
 use super::nodes::Nodes;
 use super::peers::Peers;
-use crate::tabs::CALL_TIMEOUT_MS;
 use crate::workers::reader::Reader;
 use browser::clock::{cluster_ms, within};
 use model::archive::ARCHIVE;
-use model::protocol::messages::{Action, CommandResult, DiskRequest, NodeCommand, Reply};
+use model::protocol::messages::{CommandResult, DiskRequest, NodeCall, NodeCommand, Reply};
 use model::recording::event::Occurrence;
+use model::tab::CALL_TIMEOUT_MS;
 use model::worker::inside::{DiskPage, DiskQuery, RecordRow};
 use model::{ApiError, Code, DiskFault, Place, Stored};
 use storage::disk;
@@ -30,17 +30,17 @@ impl Disks {
     /// Reads a page of a node's disk, whether it runs or not. This changes nothing.
     pub async fn read(self, id: u64, mut query: DiskQuery) -> Result<DiskPage, ApiError> {
         let peers = self.peers;
-        let connection = peers.connected().await?;
+        peers.connected().await?;
         self.check_exists(id).await?;
         // No host waits while such a disk is read as a whole.
         query.finds_damage |= query.skip_pairs.is_some()
             && peers.state().node(id).problem_code == Some(Code::Damaged);
         let result = if peers.page.capabilities.time {
-            connection.tabs.call(id, Action::ReadDisk(query)).await?
+            self.nodes.call(id, NodeCall::ReadDisk(query)).await?
         } else if peers.backend.has_disk(id) {
             let (writer, read) = match id {
-                ARCHIVE => (self.archive.writer(), Action::ReadArchive(query)),
-                _ => (Some(id), Action::ReadDisk(query)),
+                ARCHIVE => (self.archive.writer(), NodeCall::ReadArchive(query)),
+                _ => (Some(id), NodeCall::ReadDisk(query)),
             };
             match self.nodes.read_in_tab_of(writer, read).await {
                 Some(result) => result,

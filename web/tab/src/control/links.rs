@@ -4,7 +4,6 @@ use super::nodes::Nodes;
 use super::peers::Peers;
 use crate::page::reload;
 use browser::clock::wall_ms;
-use model::cluster::revival;
 use model::protocol::messages::TabMessage;
 use model::recording::event::Occurrence;
 use model::recording::message::CLIENT;
@@ -57,7 +56,7 @@ impl Links {
 
     async fn change(self, faults: Vec<FaultyLink>, heals_others: bool) -> Result<(), ApiError> {
         let tab = &self.peers.connected().await?.tabs.tab;
-        let mut links = self.peers.state().links.clone();
+        let mut links = self.peers.links.borrow().clone();
         let stamp = merged::stamp(wall_ms(), links.newest(), tab);
         if heals_others {
             links.set_all(&stamp, faults);
@@ -75,7 +74,7 @@ impl Links {
 
     /// Sends the other tabs all changes that this one knows of.
     pub(super) fn send(self) {
-        let links = self.peers.state().links.clone();
+        let links = self.peers.links.borrow().clone();
         if links.newest() > 0 {
             self.peers.send(TabMessage::Links(links));
         }
@@ -83,18 +82,16 @@ impl Links {
 
     /// Applies the changes that another tab knows of.
     pub(super) fn merge(self, links: merged::Links) {
-        if self.apply(links) {
-            self.nodes.update_here_soon();
-        }
+        self.apply(links);
     }
 
     /// Returns whether the faults have changed.
     fn apply(self, links: merged::Links) -> bool {
-        let before = self.peers.state().links.faults();
-        self.peers.state.borrow_mut().links.merge(links);
-        self.peers.notify_revival(revival::Input::Changed);
+        let before = self.peers.links.borrow().faults();
+        self.peers.links.borrow_mut().merge(links);
+        self.peers.configure();
         self.peers.page.updates.publish(Update::Faults);
-        let links = self.peers.state().links.clone();
+        let links = self.peers.links.borrow().clone();
         let has_changed = before != links.faults();
         // A simulation records its links itself.
         if has_changed && !self.peers.page.capabilities.time {

@@ -2,27 +2,24 @@
 //!
 //! [`Control`] has the handles for users. They build on these:
 //!
-//! - `peers`: the connection to the other tabs and the nodes, and what this tab knows of them
-//! - `local`: the nodes that this tab hosts; `deaths` and `revival`: restarts those that died
-//! - `ends`: records when nodes end; `recent`: passes the record to new tabs
+//! - `tab_loop`: the one task that decides where the nodes run
+//! - `peers`: the connection to that task, to the other tabs and to the nodes
+//! - `recent`: passes the record to new tabs
 //! - `held_writes`: makes writes wait while the disks are copied
 //! - `arrived_data`: asks for persistent storage after a restore, and in a room
 //! - `backend`: where kinds of cluster differ
 //!
-//! `messages.rs` passes each message from a tab or a worker to its handle, and `store.rs` sends
+//! `messages.rs` passes each message from another tab to its handle, and `store.rs` sends
 //! reads and writes.
 
 pub mod archive;
 mod arrived_data;
 pub(crate) mod backend;
 pub mod counter;
-mod deaths;
 pub mod disks;
-mod ends;
 pub mod endurance;
 pub(crate) mod held_writes;
 pub mod links;
-pub(crate) mod local;
 pub mod members;
 mod messages;
 pub mod nodes;
@@ -30,18 +27,17 @@ pub mod outcomes;
 pub(crate) mod peers;
 pub mod recent;
 mod replace_all;
-mod revival;
 pub mod settings;
 pub mod snapshots;
 mod store;
-mod tab_ends;
+mod tab_loop;
 pub(crate) mod timer;
 pub mod windows;
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo_timers::callback::Interval;
-use wasm_bindgen_futures::spawn_local;
 
 use self::archive::Archive;
 use self::backend::Backend;
@@ -49,15 +45,14 @@ use self::counter::Counter;
 use self::disks::Disks;
 use self::endurance::Endurance;
 use self::links::Links;
-use self::local::LocalNodes;
 use self::members::Members;
 use self::nodes::Nodes;
 use self::outcomes::Outcomes;
 use self::peers::{Connection, Peers};
-use self::revival::Reviver;
 use self::settings::LiveSettings;
 use self::snapshots::Snapshots;
 use self::store::NodeStore;
+use self::tab_loop::{Handle, Queue};
 use self::windows::Windows;
 use crate::data::Data;
 use crate::data::checker::Checker;
@@ -67,18 +62,16 @@ use crate::requests::Requests;
 use crate::state::PageState;
 use crate::tabs::Tabs;
 use crate::time::Time;
-use browser::clock::ticking_ms;
 use browser::random::random_number;
 use model::api::notice::Cause;
 use model::cluster::state::ClusterRecord;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::tab_name;
+use model::tab::Tab;
 use model::{ApiError, Code, Status, Traffic};
 
-/// How often to ask the browser which nodes are hosted, in milliseconds. While all of them run, this is
-/// rarely needed, if `deaths` notices the next change. In a room, it doesn't.
-const LOCKS_EVERY_MS: u32 = 250;
-const LOCKS_WHILE_ALL_RUN_MS: f64 = 5_000.0;
+/// How often to renew this page's subscription to the nodes' statuses, in milliseconds.
+const FOLLOW_EVERY_MS: u32 = 250;
 
 pub struct Control {
     pub nodes: &'static Nodes,
@@ -93,8 +86,8 @@ pub struct Control {
     pub snapshots: Snapshots,
     pub settings: LiveSettings,
     pub(crate) peers: &'static Peers,
-    pub(crate) local: &'static LocalNodes,
-    reviver: &'static Reviver,
+    /// The loop's queue, until the page has joined the cluster.
+    queue: Cell<Option<Queue>>,
 }
 
 impl Control {
@@ -103,14 +96,13 @@ impl Control {
         time: &'static Time,
         backend: &'static dyn Backend,
     ) -> &'static Self {
-        let peers = leak(Peers::new(page, time, backend));
-        let local = leak(LocalNodes::new(peers));
+        let (tab, queue) = Handle::new();
+        let peers = leak(Peers::new(page, time, backend, tab));
         let nodes = leak(Nodes {
             peers,
-            local,
-            starting_elsewhere: Default::default(),
+            leaving: Default::default(),
         });
-        let members = leak(Members::new(peers, local, nodes));
+        let members = leak(Members::new(peers, nodes));
         let archive = leak(Archive::new(peers, nodes));
         let counter = leak(Counter::new(peers));
         let control = leak(Self {
@@ -120,7 +112,7 @@ impl Control {
             members,
             links: Links { peers, nodes },
             counter,
-            windows: leak(Windows::new(peers, local, nodes, counter)),
+            windows: leak(Windows::new(peers, nodes, counter)),
             outcomes: Outcomes {
                 peers,
                 nodes,
@@ -140,14 +132,8 @@ impl Control {
             },
             settings: LiveSettings { peers, nodes },
             peers,
-            local,
-            reviver: leak(Reviver::new(peers, local)),
+            queue: Cell::new(Some(queue)),
         });
-        local
-            .workers
-            .listen(Box::new(|id, event| control.on_worker_event(id, event)));
-        peers.set_record_listener(Box::new(|renamed| control.on_record(renamed)));
-        peers.set_revival_listener(Box::new(|input| control.reviver.on_peers(input)));
         arrived_data::watch(peers);
         control
     }
@@ -160,7 +146,6 @@ impl Control {
         tab_name: &str,
     ) -> Result<(), ApiError> {
         let (peers, name, identity) = (self.peers, &self.peers.page.name, record.identity);
-        peers.state.borrow_mut().record = record;
         let (client, tab) = (
             random_number(),
             format!("{tab_name}-{:016x}", random_number()),
@@ -181,6 +166,15 @@ impl Control {
             Rc::new(NodeStore(peers)),
             Checker::new(name, identity, client)?,
         );
+        let tab = Tab::new(
+            tabs.tab.clone(),
+            peers.backend.kind(),
+            record,
+            peers.setup(),
+        );
+        if let Some(queue) = self.queue.take() {
+            tab_loop::start(self, tab, queue);
+        }
         peers.connect(Connection {
             identity,
             tabs,
@@ -192,43 +186,23 @@ impl Control {
         Ok(())
     }
 
-    /// Asks the browser regularly which nodes are hosted, and notices tabs that are asleep.
-    pub(crate) fn watch_locks(&'static self) {
-        let mut queried_ms = f64::MIN;
-        let tick = move || {
-            self.peers.follow_nodes();
-            let here = self.local.workers.running();
-            if self
-                .peers
-                .state
-                .borrow_mut()
-                .check_silence(ticking_ms(), &here)
-            {
-                self.peers.retarget_and_publish();
-            }
-            let is_watched = self.local.deaths.is_watching() && self.peers.state().all_run();
-            if !is_watched || ticking_ms() - queried_ms >= LOCKS_WHILE_ALL_RUN_MS {
-                queried_ms = ticking_ms();
-                spawn_local(self.peers.query_locks());
-            }
-        };
-        Interval::new(LOCKS_EVERY_MS, tick).forget();
+    /// Follows the nodes closely whenever somebody can see this page.
+    pub(crate) fn follow_nodes(&'static self) {
+        self.peers.follow_nodes();
+        Interval::new(FOLLOW_EVERY_MS, || self.peers.follow_nodes()).forget();
     }
 
     pub(crate) fn status(&self) -> Status {
         self.peers
             .state()
-            .status(&self.peers.page.name, &self.local.workers.running())
+            .status(&self.peers.page.name, &self.peers.tab.get().here())
     }
 
     /// The nodes that don't run yet, but have a worker in this tab, or a tab that was asked to start them.
     pub fn starting(&self) -> Vec<u64> {
-        let workers = self.local.workers.list().into_iter();
-        let here = workers
-            .filter(|worker| !worker.runs)
-            .map(|worker| worker.node);
-        here.chain(self.nodes.starting_elsewhere.borrow().iter().copied())
-            .collect()
+        let mut starting = self.peers.tab.get().starting();
+        starting.extend(self.nodes.leaving.borrow().iter());
+        starting
     }
 
     /// This tab's readable name. Empty before the tab has joined, or if it has none.

@@ -1,58 +1,43 @@
-//! The connection to the other tabs and to the nodes. It keeps this tab's [`ClusterState`] current.
+//! The connection to the other tabs, to the nodes, and to [this tab's loop](super::tab_loop).
 
 use std::cell::{Cell, OnceCell, Ref, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::join_all;
-use futures_util::lock::Mutex;
 use tabraft::client::{Input, Operation, Writes};
 use tabraft::wire::{Answer, Ask};
-use wasm_bindgen_futures::spawn_local;
 
 use super::backend::Backend;
-use super::ends::Epoch;
 use super::held_writes::HeldWrites;
+use super::tab_loop::Handle;
 use crate::error::warn_if_failed;
 use crate::requests::Requests;
 use crate::state::PageState;
 use crate::tabs::Tabs;
 use crate::time::Time;
 use browser::clock::{cluster_ms, ticking_ms};
-use browser::lock::{self, LockState};
-use model::Code;
-use model::api::notice::Cause;
-use model::cluster::revival;
 use model::cluster::state::ClusterState;
 use model::cluster::time_limit::TimeLimit;
-use model::protocol::messages::TabMessage;
-use model::protocol::names::{self, TabId};
+use model::protocol::messages::{Reply, TabMessage};
 use model::protocol::simulated::ToSimulation;
 use model::recording::event::Occurrence;
-use model::recording::point::Ending;
+use model::settings::merged::Links;
+use model::tab::{self, Command, Finding, Placement, Setup};
 use model::worker::report::status_of;
-use model::{ApiError, CallOptions, Event, FaultyLink, NodeStatus, State, Update};
+use model::{ApiError, CallOptions, Event, State, Update};
 use storage::registry;
 
 /// How long to wait for a node's status before using the last known one, in milliseconds.
 const STATUS_TIMEOUT_MS: f64 = 300.0;
 
-type RevivalListener = Box<dyn Fn(revival::Input)>;
-/// Gets the result of [`ClusterState::set_record`].
-type RecordListener = Box<dyn Fn(&[(u64, u64)])>;
-
 pub(crate) struct Peers {
     pub page: &'static PageState,
     pub time: &'static Time,
     pub backend: &'static dyn Backend,
-    /// After a change, call [`Peers::on_state_changed`].
-    pub state: RefCell<ClusterState>,
-    pub(super) epochs: RefCell<BTreeMap<u64, Epoch>>,
-    pub(super) watched_tabs: RefCell<Vec<TabId>>,
+    pub tab: Handle,
+    /// The faults of the links. After a change, call [`Peers::configure`].
+    pub links: RefCell<Links>,
     pub(super) held_writes: HeldWrites,
     connection: OnceCell<Connection>,
-    revival: OnceCell<RevivalListener>,
-    on_record: OnceCell<RecordListener>,
-    reading_record: Mutex<()>,
     pub wants_heartbeats: Cell<bool>,
 }
 
@@ -69,29 +54,18 @@ impl Peers {
         page: &'static PageState,
         time: &'static Time,
         backend: &'static dyn Backend,
+        tab: Handle,
     ) -> Self {
         Self {
             page,
             time,
             backend,
-            state: RefCell::default(),
-            epochs: RefCell::default(),
-            watched_tabs: RefCell::default(),
+            tab,
+            links: RefCell::default(),
             held_writes: HeldWrites::default(),
             connection: OnceCell::new(),
-            revival: OnceCell::new(),
-            on_record: OnceCell::new(),
-            reading_record: Mutex::default(),
             wants_heartbeats: Cell::new(false),
         }
-    }
-
-    pub(super) fn set_revival_listener(&self, listener: RevivalListener) {
-        self.revival.get_or_init(|| listener);
-    }
-
-    pub(super) fn set_record_listener(&self, listener: RecordListener) {
-        self.on_record.get_or_init(|| listener);
     }
 
     pub(super) fn connect(&self, connection: Connection) {
@@ -109,24 +83,40 @@ impl Peers {
     }
 
     pub fn state(&self) -> Ref<'_, ClusterState> {
-        self.state.borrow()
+        Ref::map(self.tab.get(), tab::Tab::cluster)
     }
 
-    /// What nodes must know of the links: their faults and their settings.
-    pub fn links_for_nodes(&self) -> Vec<FaultyLink> {
-        FaultyLink::join(
-            self.state().links.faults(),
-            self.page.layers().get().all_links,
-        )
+    pub fn placement(&self, id: u64) -> Placement {
+        self.tab.get().placement(id)
     }
 
-    /// Passes a change of the state on to revival, to the requests and to the views.
-    pub fn on_state_changed(&self) {
-        self.notify_revival(revival::Input::Changed);
-        self.retarget_and_publish();
+    /// Gives the loop a command once the page has joined the cluster, and waits for the answer.
+    pub async fn ask(&self, command: Command) -> Reply {
+        self.connected().await?;
+        self.tab.ask(command).await
     }
+
+    /// The state has the finding from the next microtask on.
+    pub fn learn(&self, finding: Finding) {
+        self.tab.tell(Command::Learn(finding));
+    }
+
+    pub fn setup(&self) -> Setup {
+        Setup {
+            settings: self.page.settings(),
+            links: self.links.borrow().clone(),
+            disks: self.backend.disks(),
+        }
+    }
+
+    /// Tells the loop that the settings, the links or this device's disks have changed.
+    pub fn configure(&self) {
+        self.tab
+            .send(tab::Event::Configured(Box::new(self.setup())));
+    }
+
     /// Tells the client whom to ask now, which makes it retry at a new leader. Then tells the views.
-    pub fn retarget_and_publish(&self) {
+    pub(super) fn retarget_and_publish(&self) {
         if let Some(connection) = self.connection() {
             connection.requests.set_writes(
                 match (
@@ -144,10 +134,6 @@ impl Peers {
                 .handle(Input::Target(self.state().target()));
         }
         self.page.updates.publish(Update::Status);
-    }
-
-    pub(super) fn notify_revival(&self, input: revival::Input) {
-        self.revival.get().inspect(|listener| listener(input));
     }
 
     /// Sends a message to all other tabs.
@@ -213,21 +199,6 @@ impl Peers {
         })
     }
 
-    pub(super) fn on_status(&'static self, tab: TabId, status: NodeStatus) {
-        self.watch_epoch(status.id, status.epoch);
-        self.state.borrow_mut().on_status(ticking_ms(), tab, status);
-        // The calls that added them may have given up.
-        let joined = self.state.borrow_mut().take_joined();
-        for id in joined {
-            spawn_local(async move {
-                if let Err(error) = self.record_joined(id).await {
-                    self.report(id, Occurrence::Problem(error));
-                }
-            });
-        }
-        self.on_state_changed();
-    }
-
     /// Asks every running node for its status.
     pub async fn refresh(&'static self) -> Result<(), ApiError> {
         self.connected().await?;
@@ -250,13 +221,10 @@ impl Peers {
             let Ok(Answer::Status(report)) = answer else {
                 continue;
             };
-            let tab = self.state().tab_of(report.id).cloned().unwrap_or_default();
-            let status = self
-                .state()
-                .place_answer(status_of(&report, State::Running, report.epoch), asked);
-            if let Some(status) = status {
-                self.on_status(tab, status);
-            }
+            let status = Box::new(status_of(&report, State::Running, report.epoch));
+            self.tab
+                .ask(Command::Learn(Finding::Status(status, asked)))
+                .await?;
         }
         Ok(())
     }
@@ -274,59 +242,21 @@ impl Peers {
         }
     }
 
-    /// Asks the browser which nodes are hosted. Nothing else knows about tabs that died.
+    /// Waits until the state agrees with the browser's locks. A failure becomes a notice.
     pub async fn query_locks(&self) {
-        if let Some(moment) = self.time.moment() {
-            return self.set_running(moment.running.into_iter().collect());
-        }
-        let epochs = self.running_epochs();
-        let locks = match lock::query().await {
-            Ok(locks) => locks,
-            Err(error) => {
-                return self
-                    .page
-                    .notices
-                    .add(Cause::Error(Code::LockError), &error.to_string());
-            }
-        };
-        let nodes = |wanted| {
-            let locks = locks.iter().filter(|(_, state)| *state == wanted);
-            locks
-                .filter_map(|(name, _)| names::node_of_lock(&self.page.name, name))
-                .collect()
-        };
-        self.state.borrow_mut().awaited = nodes(LockState::Pending);
-        self.set_running(nodes(LockState::Held));
-        for (id, epoch) in epochs {
-            if !self.state().is_running(id) {
-                self.record_end(id, epoch, Ending::Unknown);
-            }
-        }
-        self.notify_revival(revival::Input::LocksQueried);
+        _ = self.tab.ask(Command::QueryLocks).await;
     }
 
-    pub fn set_running(&self, running: BTreeSet<u64>) {
-        if self.state.borrow_mut().set_running(running) {
-            self.retarget_and_publish();
-        }
-    }
-
+    /// Waits until the state has the current cluster record. A failure becomes a notice.
     pub async fn read_record(&self) {
-        // An earlier read must not end after a later one.
-        let _turn = self.reading_record.lock().await;
-        match registry::find(&self.page.name).await {
-            Ok(Some(record)) => {
-                for id in &record.removed {
-                    self.page.notices.remove_cause(Cause::Start(*id));
-                }
-                let renamed = self.state.borrow_mut().set_record(record);
-                self.on_record.get().inspect(|listener| listener(&renamed));
-                self.on_state_changed();
-            }
-            // It was deleted while this page is open. The nodes will notice.
-            Ok(None) => {}
-            Err(error) => self.page.notices.add_error(&error.into()),
-        }
+        _ = self.tab.ask(Command::ReadRecord).await;
+    }
+
+    /// Waits until nobody has the locks of these nodes, and returns whether that is so.
+    pub async fn await_free(&self, ids: &[u64], timeout_ms: u32) -> bool {
+        self.query_locks().await;
+        let are_free = || ids.iter().all(|id| self.tab.get().is_free(*id));
+        self.page.updates.wait_until(timeout_ms, are_free).await
     }
 
     /// Makes all tabs read the record, after this one has changed it.

@@ -6,6 +6,7 @@ use crate::leak;
 use browser::channel::{Channel, bytes_of};
 use model::ApiError;
 use model::protocol::names;
+use model::tab::Finding;
 
 /// What a tab's views have recorded.
 pub trait RecentRecord {
@@ -30,8 +31,8 @@ impl Control {
         let connection = peers.connected().await?;
         let own = &connection.tabs.tab;
         let answers = Channel::receiver(&names::record_channel(cluster, own), move |answer| {
-            for (id, epoch) in record.merge(&bytes_of(&answer).unwrap_or_default()) {
-                peers.watch_epoch(id, epoch);
+            for (node, epoch) in record.merge(&bytes_of(&answer).unwrap_or_default()) {
+                peers.learn(Finding::Epoch { node, epoch });
             }
         });
         leak(answers.map_err(no_channel)?);

@@ -16,12 +16,12 @@ use model::archive::ARCHIVE;
 use model::protocol::messages::TabMessage;
 use model::protocol::names;
 use model::settings::Hosting;
+use model::tab::{Command, Event, Finding};
 use model::{ApiError, Code, Continued, State};
 use storage::registry::{self, ClusterRecord, RegistryError};
 
 /// How long to wait for the old nodes to end, and how often to look, in milliseconds. Those of a frozen tab don't end.
-const ENDING_MS: f64 = 3_000.0;
-const ENDING_POLL_MS: u32 = 20;
+const ENDING_MS: u32 = 3_000;
 
 impl Control {
     /// Continues after a majority has lost its data: with the newest state that a node still has, or with none.
@@ -108,9 +108,11 @@ impl Control {
                 }
                 Err(_) if node.is_hosted() || node.has_lost_its_disk() => {}
                 Err(error) if error.code == Code::Damaged => {
-                    peers.state.borrow_mut().on_ended(node.id, Some(error))
+                    _ = peers
+                        .ask(Command::Learn(Finding::Failure(node.id, error)))
+                        .await?;
                 }
-                Err(_) => peers.state.borrow_mut().forget_node(node.id),
+                Err(_) => _ = peers.ask(Command::Learn(Finding::Empty(node.id))).await?,
             }
         }
         Ok(newest)
@@ -130,10 +132,8 @@ impl Control {
         };
         peers.send(TabMessage::Replacing);
         self.end_and_reload(true);
-        let deadline = Deadline::after(ENDING_MS);
-        while peers.state().running().next().is_some() && deadline.pause(ENDING_POLL_MS).await {
-            peers.query_locks().await;
-        }
+        let running = Vec::from_iter(peers.state().running());
+        peers.await_free(&running, ENDING_MS).await;
         let replaced = replace.await.map_err(ApiError::from);
         replaced.inspect_err(|error| reload::remember_error(&peers.page.name, error))
     }
@@ -157,7 +157,7 @@ impl Control {
                 .open_tab_of(*id)
                 .map_or(takes_rest, |tab| tab == own)
         });
-        self.local.workers.close();
+        peers.tab.send(Event::Close);
         page.set_ready(Err(ApiError::new(
             Code::Closed,
             "This page is about to reload with new nodes.",

@@ -142,8 +142,7 @@ impl LiveSettings {
             address::set_settings(&next_url);
         }
         if before != page.settings() {
-            self.peers.on_state_changed();
-            self.nodes.update_here_soon();
+            self.peers.configure();
             self.report();
         }
         page.updates.publish(Update::Settings);
@@ -151,7 +150,7 @@ impl LiveSettings {
 
     /// Tells all tabs what this one's nodes run with.
     pub(super) fn report(self) {
-        let nodes = self.nodes.local.workers.running();
+        let nodes = self.peers.tab.get().here();
         if !nodes.is_empty() {
             let message = self.peers.page.layers().report(nodes);
             self.apply(message.clone());

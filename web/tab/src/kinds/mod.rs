@@ -22,6 +22,7 @@ use crate::state::PageState;
 use crate::state::capabilities::Capabilities;
 use crate::time::Time;
 use model::settings::{Engine, Settings};
+use model::tab::Event;
 use model::{ApiError, Code, FaultyLink, Status};
 
 type KindFuture<'a, T> = LocalBoxFuture<'a, Result<T, ApiError>>;
@@ -60,7 +61,7 @@ pub trait ClusterKind {
 
     fn faults(&self) -> Vec<FaultyLink> {
         self.control()
-            .map(|control| control.peers.state().links.faults())
+            .map(|control| control.peers.links.borrow().faults())
             .unwrap_or_default()
     }
 
@@ -73,7 +74,7 @@ pub trait ClusterKind {
     /// Ends everything that it runs in this page.
     fn end(&self) {
         self.control().inspect(|control| {
-            control.local.workers.close();
+            control.peers.tab.send(Event::Close);
             control.disks.reader.close();
         });
     }

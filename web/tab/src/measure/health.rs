@@ -12,7 +12,7 @@ use model::settings::Settings;
 use model::{ApiError, Code, DiskFault, FaultyLink, LinkFault, State};
 
 pub fn observe(control: &Control) -> Observed {
-    let (status, links) = (control.status(), control.peers.state().links.faults());
+    let (status, links) = (control.status(), control.peers.links.borrow().faults());
     let layers = control.peers.page.layers();
     let has_load = control.counter.is_on()
         || layers
@@ -31,12 +31,12 @@ pub fn observe(control: &Control) -> Observed {
 }
 
 pub fn conditions(control: &Control, settings: &Settings, status: &model::Status) -> Conditions {
-    Conditions::new(settings, status, &control.peers.state().links.faults())
+    Conditions::new(settings, status, &control.peers.links.borrow().faults())
 }
 
 /// Each direction between two members, with its own fault.
 pub fn links(control: &Control) -> Vec<FaultyLink> {
-    all_links(&control.status(), &control.peers.state().links.faults())
+    all_links(&control.status(), &control.peers.links.borrow().faults())
 }
 
 pub fn conflict(what: &str) -> ApiError {
@@ -99,7 +99,7 @@ pub async fn check_no_damage(control: &Control) -> Result<(), ApiError> {
 
 /// Makes all members work, and connects them. Returns what it has repaired.
 pub async fn repair_all(control: &Control) -> Result<Repairs, ApiError> {
-    let repairs = Repairs::find(&control.status(), &control.peers.state().links.faults());
+    let repairs = Repairs::find(&control.status(), &control.peers.links.borrow().faults());
     let healed = repairs.cut_links.iter().map(|&(from, to)| FaultyLink {
         from,
         to,

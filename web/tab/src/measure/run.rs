@@ -18,7 +18,6 @@ use crate::control::timer::Timer;
 use crate::error::browser_error;
 use crate::state::updates::Subscriber;
 use crate::suspensions::Suspensions;
-use crate::tabs::CALL_TIMEOUT_MS;
 use browser::clock::{wall_ms, within};
 use browser::deadline::Deadline;
 use browser::random::random_number;
@@ -33,6 +32,7 @@ use model::experiments::measure::undo::Undo;
 use model::experiments::set_up::TRIALS;
 use model::protocol::messages::{CommandResult, NodeCommand};
 use model::recording::event::EventCode;
+use model::tab::CALL_TIMEOUT_MS;
 use model::{ApiError, CallOptions, Change, Code, Update};
 
 /// If the timer's worker doesn't run, the page's own timer ends the trials, which then don't count.

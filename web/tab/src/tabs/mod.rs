@@ -5,27 +5,17 @@ pub mod tab_name;
 use std::cell::{Cell, RefCell};
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
-use std::pin::pin;
 use std::rc::Rc;
 
-use futures_channel::oneshot;
-use futures_util::future::{Either, pending, select};
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 
 use crate::error::warn_if_failed;
 use browser::channel::Channel;
 use browser::clock::ticking_ms;
-use browser::running_time::timeout;
-use model::protocol::messages::{Action, Reply, TAB_PROTOCOL, TabEnvelope, TabMessage};
+use model::protocol::messages::{TAB_PROTOCOL, TabEnvelope, TabMessage};
 use model::protocol::messages::{WANTS_HEARTBEATS, WANTS_SAMPLE};
 use model::protocol::names::{self, TabId};
-use model::{ApiError, Code};
-
-/// How long another tab may take to answer a call, in milliseconds.
-pub const CALL_TIMEOUT_MS: u32 = 5_000;
-
-type Calls = RefCell<BTreeMap<u64, oneshot::Sender<Reply>>>;
 
 /// How long to follow the nodes before asking again, and how often to ask, in milliseconds. A
 /// hidden page may ask only once a second.
@@ -44,8 +34,6 @@ pub struct Tabs {
     following: RefCell<BTreeMap<u64, Channel>>,
     questions: Channel,
     asked_ms: Cell<f64>,
-    calls: Calls,
-    next_call: Cell<u64>,
 }
 
 impl Tabs {
@@ -94,8 +82,6 @@ impl Tabs {
             following: RefCell::default(),
             questions,
             asked_ms: Cell::new(f64::MIN),
-            calls: Calls::default(),
-            next_call: Cell::new(1),
         })
     }
 
@@ -146,66 +132,6 @@ impl Tabs {
             .map_err(JsValue::from)
             .and_then(|message| self.channel.send(&message));
         warn_if_failed("send a message to other tabs", sent);
-    }
-
-    /// Calls the tab that hosts `node`.
-    ///
-    /// # Errors
-    /// That tab's error; `TIMEOUT` if it doesn't answer.
-    pub async fn call(&self, node: u64, action: Action) -> Reply {
-        self.call_within(node, action, CALL_TIMEOUT_MS, pending())
-            .await
-    }
-
-    /// Like [`Tabs::call`], but with another timeout, and only until the node has `ended`.
-    ///
-    /// # Errors
-    /// As [`Tabs::call`]; `NOT_RUNNING` if the node ended.
-    pub async fn call_within(
-        &self,
-        node: u64,
-        action: Action,
-        timeout_ms: u32,
-        ended: impl Future<Output = ()>,
-    ) -> Reply {
-        let id = self.next_call.get();
-        self.next_call.set(id + 1);
-        let (sender, receiver) = oneshot::channel();
-        {
-            let mut calls = self.calls.borrow_mut();
-            // Drop callers that have given up, because the answer may never come.
-            calls.retain(|_, waiting| !waiting.is_canceled());
-            calls.insert(id, sender);
-        }
-        self.send(TabMessage::Call {
-            id,
-            node,
-            action,
-            timeout_ms,
-        });
-        let ended = pin!(ended);
-        let expired = pin!(timeout(timeout_ms));
-        let given_up = select(ended, expired);
-        let answered = select(receiver, given_up).await;
-        self.calls.borrow_mut().remove(&id);
-        match answered {
-            Either::Left((Ok(result), _)) => result,
-            Either::Right((Either::Left(_), _)) => Err(ApiError::ended(node)),
-            _ => Err(ApiError::new(
-                Code::Timeout,
-                format!("The tab that hosts node {node} does not answer."),
-            )),
-        }
-    }
-
-    pub fn on_reply(&self, to: &TabId, id: u64, result: Reply) {
-        if *to != self.tab {
-            return;
-        }
-        if let Some(waiting) = self.calls.borrow_mut().remove(&id) {
-            // The caller may have given up.
-            drop(waiting.send(result));
-        }
     }
 }
 

@@ -79,6 +79,11 @@ pub enum Output {
     Refresh,
     /// Find out which nodes run, and update it.
     QueryLocks,
+    /// Wait until this node no longer runs, but at most this long.
+    AwaitEnd {
+        id: u64,
+        timeout_ms: u32,
+    },
     Sleep {
         ms: u32,
     },

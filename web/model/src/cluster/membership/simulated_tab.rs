@@ -110,7 +110,7 @@ impl Tab {
     pub fn perform(&mut self, output: Output) -> Result<Input, ApiError> {
         let record = &mut self.cluster.record;
         match output {
-            Output::Sleep { ms } => self.wait(ms.into()),
+            Output::Sleep { ms } | Output::AwaitEnd { timeout_ms: ms, .. } => self.wait(ms.into()),
             Output::Confirm { leader, timeout_ms } => {
                 self.read(leader, timeout_ms)?;
                 if let Answer::Status(report) = self.ask(leader, Ask::Status, timeout_ms)? {

@@ -19,6 +19,8 @@ const REQUEST: TimeLimit = TimeLimit {
 const RETRY: Step = Do(Output::Sleep { ms: 20 });
 /// The pause between two checks of a node's progress.
 const POLL: Step = Do(Output::Sleep { ms: 50 });
+/// How often to check whether a removed node that still runs must be stopped, in milliseconds.
+const REMOVAL_CHECK_MS: u32 = 250;
 /// How long one attempt to transfer leadership may take. Raft aborts it after an election timeout.
 const TRANSFER: TimeLimit = TimeLimit {
     election_timeouts: 2,
@@ -197,7 +199,10 @@ impl Change {
                     vec![Do(Output::Stop(id))]
                 }
                 Some(_) if is_late => vec![],
-                Some(_) => vec![POLL, Do(Output::QueryLocks), step],
+                Some(_) => {
+                    let timeout_ms = REMOVAL_CHECK_MS;
+                    vec![Do(Output::AwaitEnd { id, timeout_ms }), step]
+                }
             },
 
             Step::Decide => self.decide(context, &self.confirmed()?.clone())?,

@@ -29,10 +29,13 @@ impl Backoff {
         }
     }
 
-    pub fn is_over(&self, is_urgent: bool, now_ms: f64) -> bool {
+    /// When the node may start again.
+    pub fn end_ms(&self, is_urgent: bool) -> f64 {
+        if self.was_closed && self.failures == 1 {
+            return self.last_ms;
+        }
         let first_ms = if is_urgent { URGENT_MS } else { CALM_MS };
-        let delay_ms = (first_ms * f64::from(1 << (self.failures - 1).min(10))).min(LONGEST_MS);
-        (self.was_closed && self.failures == 1) || now_ms - self.last_ms >= delay_ms
+        self.last_ms + (first_ms * f64::from(1 << (self.failures - 1).min(10))).min(LONGEST_MS)
     }
 
     pub fn has_expired(&self, now_ms: f64) -> bool {

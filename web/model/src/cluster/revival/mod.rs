@@ -44,21 +44,19 @@ pub type Spares = [Option<Vec<u64>>; SPARES_MAX];
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Input {
-    /// Something in the [`Tab`] may have changed.
+    /// Something in the [`Context`] may have changed.
     Changed,
-    /// The browser has said which nodes run. While one doesn't, this happens several times a second.
+    /// The browser has said which nodes run. The tab asks after each end, and at [`Revival::due_ms`].
     LocksQueried,
     /// The browser has released the lock of a node's host.
     Died,
-    /// A worker of this tab has given up. The [`Tab`] doesn't show that yet.
+    /// A worker of this tab has given up. The [`Context`] doesn't show that yet.
     Failed(u64, Code),
     /// A spare worker has taken this node's lock, and is starting it.
     SpareTook(Slot, u64),
     SpareTimer,
     /// The result of [`Output::Start`] or [`Output::AdoptSpare`].
     Started(u64, Result<(), ApiError>),
-    /// The result of [`Output::ReadRecord`].
-    RecordRead(u64),
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -68,7 +66,6 @@ pub enum Output {
         id: u64,
         pinned: bool,
     },
-    Stop(u64),
     /// The node that has failed will be restarted. Tell the user.
     WillRestart(u64),
     /// Pass [`Input::SpareTimer`] after this time.
@@ -82,14 +79,12 @@ pub enum Output {
     AdoptSpare(Slot, u64),
     /// Make this node, which runs here, campaign without waiting for its election timeout.
     Campaign(u64),
-    /// Read the cluster's record again, once this node has had a moment with the disk.
-    ReadRecord(u64),
     Report(u64, Occurrence),
     NotStarted(u64, ApiError),
 }
 
 /// What the tab knows at the time of an input.
-pub struct Tab<'a> {
+pub struct Context<'a> {
     pub now_ms: f64,
     pub cluster: &'a ClusterState,
     pub settings: &'a Settings,
@@ -115,6 +110,8 @@ pub struct Revival {
     starting: BTreeMap<u64, Occurrence>,
     /// Since when the locks have shown each node as dead, in milliseconds.
     dead_since: BTreeMap<u64, f64>,
+    /// When this tab last tried to start each node in vain.
+    tried_ms: BTreeMap<u64, f64>,
     /// The failed nodes that this tab will restart.
     failures: BTreeMap<u64, Backoff>,
     has_spare_timer: bool,
@@ -122,7 +119,7 @@ pub struct Revival {
 }
 
 impl Revival {
-    pub fn handle(&mut self, tab: &Tab, input: Input) -> Vec<Output> {
+    pub fn handle(&mut self, tab: &Context, input: Input) -> Vec<Output> {
         let mut outputs = Vec::new();
         match input {
             Input::Changed => {
@@ -148,21 +145,25 @@ impl Revival {
                 outputs.extend(left.filter_map(|other| self.revive(tab, other)));
             }
             Input::SpareTook(slot, _) => outputs.push(Output::EndSpare(slot)),
-            Input::LocksQueried => {
-                self.revive_overdue(tab, &mut outputs);
-                if !self.failures.is_empty() {
-                    self.restart_due(tab, &mut outputs);
-                }
-            }
+            Input::LocksQueried => self.start_due(tab, &mut outputs),
             Input::Failed(id, code) => outputs.extend(self.on_failed(tab, id, code)),
-            Input::Started(id, result) => self.on_started(id, result, &mut outputs),
-            // This tab may not have learned in time that the node was stopped on purpose.
-            Input::RecordRead(id) => outputs.extend(tab.is_stopped(id).then_some(Output::Stop(id))),
+            Input::Started(id, result) => {
+                if result.is_err() {
+                    self.tried_ms.insert(id, tab.now_ms);
+                }
+                self.on_started(id, result, &mut outputs);
+            }
         }
         outputs
     }
 
-    fn campaign(&mut self, tab: &Tab) -> Option<Output> {
+    /// When the tab must next query the locks, because a node that is down is then due to start.
+    pub fn due_ms(&self, tab: &Context) -> Option<f64> {
+        let due = self.revivals(tab).into_iter().chain(self.restarts(tab));
+        due.map(|(_, due_ms)| due_ms).reduce(f64::min)
+    }
+
+    fn campaign(&mut self, tab: &Context) -> Option<Output> {
         if !tab.revives() || !tab.settings.live().succession {
             self.election = Election::default();
             return None;
@@ -175,7 +176,7 @@ impl Revival {
         tab.worker(id).map(|_| Output::Campaign(id))
     }
 
-    fn update_spares(&mut self, tab: &Tab, has_waited: bool, outputs: &mut Vec<Output>) {
+    fn update_spares(&mut self, tab: &Context, has_waited: bool, outputs: &mut Vec<Output>) {
         for (slot, spare) in tab.spares.iter().enumerate() {
             if !tab.needs_spares() || slot >= tab.slots() {
                 outputs.extend(spare.as_ref().map(|_| Output::EndSpare(slot)));
@@ -188,11 +189,11 @@ impl Revival {
         }
     }
 
-    fn is_free(&self, tab: &Tab, id: u64) -> bool {
+    fn is_free(&self, tab: &Context, id: u64) -> bool {
         tab.worker(id).is_none() && !self.starting.contains_key(&id)
     }
 
-    fn revive(&mut self, tab: &Tab, id: u64) -> Option<Output> {
+    fn revive(&mut self, tab: &Context, id: u64) -> Option<Output> {
         let is_due = self.is_free(tab, id) && !tab.cluster.is_running(id) && tab.should_revive(id);
         is_due.then(|| {
             self.starting.insert(id, Occurrence::Revived);
@@ -200,19 +201,56 @@ impl Revival {
         })
     }
 
-    /// A revival may have failed, or the tab that attempted it may have died too.
-    fn revive_overdue(&mut self, tab: &Tab, outputs: &mut Vec<Output>) {
-        let dead: BTreeSet<u64> = tab.cluster.dead().collect();
-        self.dead_since.retain(|id, _| dead.contains(id));
-        for id in dead {
-            let since_ms = *self.dead_since.entry(id).or_insert(tab.now_ms);
-            if tab.now_ms - since_ms >= DEAD_MS && !tab.spare_takes(id) {
-                outputs.extend(self.revive(tab, id));
-            }
-        }
+    /// The dead nodes that this tab will revive unless another one does, each with its time. An earlier revival may have
+    /// failed, or the tab that attempted it may have died too.
+    fn revivals(&self, tab: &Context) -> Vec<(u64, f64)> {
+        let is_left =
+            |id: &u64| tab.should_revive(*id) && self.is_free(tab, *id) && !tab.spare_takes(*id);
+        let due_ms = |id| self.dead_since.get(&id).map_or(0.0, |ms| ms + DEAD_MS);
+        let left = tab.cluster.dead().filter(is_left);
+        left.map(|id| (id, due_ms(id).max(self.retry_ms(id))))
+            .collect()
     }
 
-    fn on_failed(&mut self, tab: &Tab, id: u64, code: Code) -> Option<Output> {
+    /// The failed nodes that this tab will restart, each with its time.
+    fn restarts(&self, tab: &Context) -> Vec<(u64, f64)> {
+        if self.failures.is_empty() {
+            return Vec::new();
+        }
+        let is_urgent = tab.cluster.check_quorum("").is_err();
+        let mut failed = tab.cluster.startable(&[State::Failed]);
+        failed.retain(|id| {
+            self.is_free(tab, *id) && !tab.cluster.is_running(*id) && tab.should_restart(*id)
+        });
+        let with_time = |id| {
+            let end_ms = self.failures.get(&id)?.end_ms(is_urgent);
+            Some((id, end_ms.max(self.retry_ms(id))))
+        };
+        failed.into_iter().filter_map(with_time).collect()
+    }
+
+    fn retry_ms(&self, id: u64) -> f64 {
+        self.tried_ms.get(&id).map_or(0.0, |ms| ms + DEAD_MS)
+    }
+
+    fn start_due(&mut self, tab: &Context, outputs: &mut Vec<Output>) {
+        let since_ms = |id| self.dead_since.get(&id).copied().unwrap_or(tab.now_ms);
+        self.dead_since = tab.cluster.dead().map(|id| (id, since_ms(id))).collect();
+        let is_due = |(_, due_ms): &(u64, f64)| *due_ms <= tab.now_ms;
+        for (id, _) in self.revivals(tab).into_iter().filter(is_due) {
+            outputs.extend(self.revive(tab, id));
+        }
+        for (id, _) in self.restarts(tab).into_iter().filter(is_due) {
+            self.starting.insert(id, Occurrence::Restarted);
+            let pinned = tab.was_opened_for(id);
+            outputs.push(Output::Start { id, pinned });
+        }
+        self.failures.retain(|id, backoff| {
+            tab.cluster.failure(*id).is_some() || !backoff.has_expired(tab.now_ms)
+        });
+    }
+
+    fn on_failed(&mut self, tab: &Context, id: u64, code: Code) -> Option<Output> {
         let before = self.failures.remove(&id);
         let is_temporary = match code {
             Code::StorageFull | Code::StorageClosed | Code::StorageBlocked | Code::StorageError => {
@@ -229,29 +267,9 @@ impl Revival {
         })
     }
 
-    fn restart_due(&mut self, tab: &Tab, outputs: &mut Vec<Output>) {
-        let is_urgent = tab.cluster.check_quorum("").is_err();
-        let failed = tab.cluster.startable(&[State::Failed]);
-        for id in failed.iter().copied() {
-            let is_due = |backoff: &Backoff| backoff.is_over(is_urgent, tab.now_ms);
-            let is_free = self.is_free(tab, id) && !tab.cluster.is_running(id);
-            if self.failures.get(&id).is_some_and(is_due) && is_free && tab.should_restart(id) {
-                self.starting.insert(id, Occurrence::Restarted);
-                outputs.push(Output::Start {
-                    id,
-                    pinned: tab.was_opened_for(id),
-                });
-            }
-        }
-        self.failures
-            .retain(|id, backoff| failed.contains(id) || !backoff.has_expired(tab.now_ms));
-    }
-
     fn on_started(&mut self, id: u64, result: Result<(), ApiError>, outputs: &mut Vec<Output>) {
         match (self.starting.remove(&id), result) {
-            (Some(event), Ok(())) => {
-                outputs.extend([Output::Report(id, event), Output::ReadRecord(id)])
-            }
+            (Some(event), Ok(())) => outputs.push(Output::Report(id, event)),
             // With `ALREADY_RUNNING`, another tab was first.
             (Some(Occurrence::Revived), Err(error)) if error.code != Code::AlreadyRunning => {
                 let reason = error.message;
@@ -266,7 +284,7 @@ impl Revival {
     }
 }
 
-impl Tab<'_> {
+impl Context<'_> {
     fn worker(&self, id: u64) -> Option<&Worker> {
         self.workers.iter().find(|worker| worker.node == id)
     }

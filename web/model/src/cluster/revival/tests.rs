@@ -37,7 +37,7 @@ impl Host {
             runs: true,
             pinned: false,
         };
-        let tab = Tab {
+        let tab = Context {
             now_ms: self.now_ms,
             cluster: &self.cluster,
             settings: &self.settings,
@@ -110,7 +110,7 @@ fn only_a_node_that_should_run_is_revived() {
 }
 
 #[test]
-fn a_failed_revival_is_retried_and_a_stopped_node_stopped_again() {
+fn a_failed_revival_is_retried() {
     let mut host = Host::new(2);
     assert_eq!(host.kill(2), [START]);
     assert_eq!(host.handle(Input::Died), [], "it is being started");
@@ -122,16 +122,7 @@ fn a_failed_revival_is_retried_and_a_stopped_node_stopped_again() {
     host.now_ms += DEAD_MS;
     assert_eq!(host.handle(Input::LocksQueried), [START]);
     let started = host.handle(Input::Started(2, Ok(())));
-    assert_eq!(
-        started,
-        [
-            Output::Report(2, Occurrence::Revived),
-            Output::ReadRecord(2)
-        ]
-    );
-    assert_eq!(host.handle(Input::RecordRead(2)), []);
-    host.cluster.set_stopped(2, true);
-    assert_eq!(host.handle(Input::RecordRead(2)), [Output::Stop(2)]);
+    assert_eq!(started, [Output::Report(2, Occurrence::Revived)]);
 }
 
 #[test]

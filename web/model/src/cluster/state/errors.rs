@@ -19,6 +19,15 @@ impl ClusterState {
             .ok_or_else(|| ApiError::no_such_node(id))
     }
 
+    /// Fails with `NO_SUCH_NODE` or `REMOVED`.
+    pub fn check_startable(&self, id: u64) -> Result<(), ApiError> {
+        self.check_listed(id)?;
+        if self.record.removed.contains(&id) {
+            return Err(ApiError::removed(id));
+        }
+        Ok(())
+    }
+
     /// Fails with `NO_SUCH_NODE`, `NOT_RUNNING`, `PAUSED` or `TAB_ASLEEP`.
     pub fn check_responds(&self, id: u64) -> Result<(), ApiError> {
         self.check_listed(id)?;

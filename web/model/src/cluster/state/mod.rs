@@ -29,7 +29,7 @@ const ASLEEP_MS: f64 = 6_000.0;
 /// If two checks for that are farther apart, this tab was asleep itself.
 const OWN_SLEEP_MS: f64 = 3_000.0;
 
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub struct ClusterState {
     /// The cluster's record, as last read.
     pub record: ClusterRecord,
@@ -44,7 +44,7 @@ pub struct ClusterState {
     pub highest_term: u64,
     reports: BTreeMap<u64, Report>,
     hosts: BTreeMap<u64, NodeTab>,
-    /// Nodes whose lock is held.
+    /// Nodes that have a worker which holds their locks.
     running: BTreeSet<u64>,
     /// Nodes that failed, each with its epoch and the reason.
     failed: BTreeMap<u64, (u64, ApiError)>,
@@ -60,18 +60,18 @@ pub struct ClusterState {
 }
 
 /// A node's last status, and when it arrived.
+#[derive(Debug)]
 struct Report {
     status: NodeStatus,
     at_ms: f64,
 }
 
 /// The tab in which a node runs, or ran last.
+#[derive(Debug)]
 struct NodeTab {
     tab: TabId,
     /// Whether the end of that tab has been noticed.
     is_tab_closed: bool,
-    /// The epoch that the node has reported from there, unless it has failed.
-    epoch: Option<u64>,
 }
 
 /// Inputs. Times are those of a clock that never goes back.
@@ -135,15 +135,7 @@ impl ClusterState {
                 .hosts
                 .get(&id)
                 .is_some_and(|last| last.is_tab_closed && last.tab == tab);
-            let epoch = Some(status.epoch);
-            self.hosts.insert(
-                id,
-                NodeTab {
-                    tab,
-                    is_tab_closed,
-                    epoch,
-                },
-            );
+            self.hosts.insert(id, NodeTab { tab, is_tab_closed });
             self.reports.insert(id, Report { status, at_ms });
         }
     }
@@ -153,7 +145,6 @@ impl ClusterState {
         self.hosts.entry(id).or_insert(NodeTab {
             tab,
             is_tab_closed: false,
-            epoch: None,
         });
     }
 
@@ -197,10 +188,19 @@ impl ClusterState {
         self.running.remove(&id);
         self.recovered.remove(&id);
         if let Some(failure) = failure {
-            let epoch = self.reports.get(&id).map_or(0, |last| last.status.epoch);
-            self.failed.insert(id, (epoch, failure));
-            self.hosts.entry(id).and_modify(|host| host.epoch = None);
+            self.on_failed(id, None, failure);
         }
+    }
+
+    /// The failure counts until the node reports an epoch after this one. Without an epoch, that is the last reported one.
+    pub fn on_failed(&mut self, id: u64, epoch: Option<u64>, failure: ApiError) {
+        let reported = self.reports.get(&id).map(|last| last.status.epoch);
+        self.failed
+            .insert(id, (epoch.or(reported).unwrap_or(0), failure));
+    }
+
+    pub fn on_running(&mut self, id: u64) {
+        self.running.insert(id);
     }
 
     /// Sets which nodes have a host. Returns whether that has changed.
@@ -209,8 +209,8 @@ impl ClusterState {
         std::mem::replace(&mut self.running, running) != self.running
     }
 
-    /// Returns the members that ran last in this tab, each once. Those that may have ended with it come with their epoch.
-    pub fn on_tab_closed(&mut self, tab: &str) -> Vec<(u64, Option<u64>)> {
+    /// Returns the members that ran last in this tab, each once.
+    pub fn on_tab_closed(&mut self, tab: &str) -> Vec<u64> {
         let members = self.members();
         let close = |id| {
             let host = self
@@ -218,7 +218,7 @@ impl ClusterState {
                 .get_mut(&id)
                 .filter(|host| host.tab == tab && !host.is_tab_closed)?;
             host.is_tab_closed = true;
-            Some((id, host.epoch))
+            Some(id)
         };
         members.into_iter().filter_map(close).collect()
     }
@@ -300,11 +300,6 @@ impl ClusterState {
 
     pub fn running(&self) -> impl Iterator<Item = u64> {
         self.running.iter().copied()
-    }
-
-    /// Whether every member runs, and no tab waits to take one over.
-    pub fn all_run(&self) -> bool {
-        self.awaited.is_empty() && self.members().iter().all(|id| self.is_running(*id))
     }
 
     /// Nodes that are known to have run, but no longer do.

@@ -157,13 +157,13 @@ fn a_node_that_starts_after_a_long_time_is_not_asleep() {
 }
 
 #[test]
-fn a_tab_ends_once_and_without_the_nodes_that_had_failed() {
+fn a_tab_ends_once() {
     let mut cluster = cluster(2);
     cluster.on_ended(2, Some(ApiError::new(Code::Failed, "")));
-    assert_eq!(cluster.on_tab_closed("A-0"), []);
-    assert_eq!(cluster.on_tab_closed("A-1"), [(1, Some(0)), (2, None)]);
+    assert!(cluster.on_tab_closed("A-0").is_empty());
+    assert_eq!(cluster.on_tab_closed("A-1"), [1, 2]);
     report(&mut cluster, 1.0, 1, State::Running);
-    assert_eq!(cluster.on_tab_closed("A-1"), []);
+    assert!(cluster.on_tab_closed("A-1").is_empty());
 }
 
 #[test]

@@ -22,7 +22,6 @@ pub enum EventCode {
     Overslept,
     Revived,
     NotRevived,
-    NotStopped,
     DiskFull,
     Disk,
     Wiped,

@@ -9,7 +9,7 @@ use model::archive::{
     ArchiveState, ArchiveStatus, Owner, Restore, RestoreStatus, RestoreStep, Storage, remains,
 };
 use model::cluster::state::ArchiveRecord;
-use model::protocol::messages::{Action, CommandResult, Reply};
+use model::protocol::messages::{CommandResult, NodeCall, Reply};
 use model::recording::event::Occurrence;
 use model::{ApiError, Code, Update};
 use storage::disk::DiskError;
@@ -108,7 +108,7 @@ impl Archive {
         }
         // The head alone doesn't show that rows are newer.
         let must_verify = self.is_suspect.take() || must_verify || self.is_newer();
-        let read = Action::ArchiveStatus { must_verify };
+        let read = NodeCall::ArchiveStatus { must_verify };
         let status = match self.nodes.read_in_tab_of(self.writer(), read).await {
             Some(CommandResult::Archive {
                 status,

@@ -8,8 +8,8 @@ use model::archive::{ArchiveState, Plan, Restore, RestoreStatus, RestoreStep};
 use model::protocol::messages::TabMessage;
 use model::protocol::names;
 use model::recording::event::Occurrence;
-use model::recording::point::Ending;
 use model::settings::Durability;
+use model::tab::{Command, Finding};
 use model::{ApiError, Code, NodeStatus, Update};
 use storage::{quota, registry};
 use wasm_bindgen_futures::spawn_local;
@@ -154,10 +154,8 @@ impl Control {
             if let Err(error) = self.snapshots.state_on_disk(id).await
                 && error.code == Code::UnreadableCluster
             {
-                self.peers
-                    .state
-                    .borrow_mut()
-                    .on_ended(id, Some(error.clone()));
+                let failure = Finding::Failure(id, error.clone());
+                self.peers.ask(Command::Learn(failure)).await?;
                 return Err(error);
             }
         }
@@ -175,7 +173,7 @@ impl Control {
             },
         );
         // The faults of links name the old nodes.
-        let has_faults = !peers.state().links.faults().is_empty();
+        let has_faults = !peers.links.borrow().faults().is_empty();
         let heal = async {
             if has_faults {
                 self.links.heal().await
@@ -184,7 +182,7 @@ impl Control {
             }
         };
         let (started, healed) = join(self.nodes.restart_each(&status.nodes), heal).await;
-        self.local.elect_at_once();
+        peers.tab.tell(Command::Elect);
         self.delete_replaced();
         started.and(healed)
     }
@@ -201,49 +199,24 @@ impl Control {
         });
     }
 
-    /// Ends the nodes here that a restore has shut out. `renamed` has the old and the new ids, if it has just finished.
+    /// Follows a new cluster record. `renamed` has the old and the new ids if a restore has just finished.
     pub(in crate::control) fn on_record(&self, renamed: &[(u64, u64)]) {
-        let (peers, page, record) = (
-            self.peers,
-            self.peers.page,
-            self.peers.state().record.clone(),
-        );
+        let (page, record) = (self.peers.page, self.peers.state().record.clone());
+        for id in &record.removed {
+            page.notices.remove_cause(Cause::Start(*id));
+        }
         if record.archive.is_none() {
             return;
         }
-        for id in self
-            .local
-            .workers
-            .list()
-            .into_iter()
-            .map(|worker| worker.node)
-        {
-            if record.is_replaced(id) || record.restoring_id().is_some() {
-                peers.announce_end(id, peers.running_epoch(id), Ending::Stopped);
-                self.local.terminate(id);
-            }
-        }
-        // A node in a frozen tab doesn't end, but it is no part of the cluster any more.
-        for (id, epoch) in peers
-            .running_epochs()
-            .into_iter()
-            .filter(|(id, _)| record.is_replaced(*id))
-        {
-            peers.record_end(id, epoch, Ending::Stopped);
-        }
-        peers
-            .epochs
-            .borrow_mut()
-            .retain(|id, _| !record.is_replaced(*id));
         if let Some(status) = &mut *self.archive.status.borrow_mut() {
             status.is_ahead &= renamed.is_empty();
         }
         for (old, _) in renamed {
             page.notices.remove_cause(Cause::Start(*old));
         }
-        let pinned = self.local.pinned();
+        let pinned = self.nodes.pinned();
         if pinned.iter().any(|id| record.is_replaced(*id)) {
-            self.local.set_pinned(&Vec::from_iter(
+            self.nodes.set_pinned(&Vec::from_iter(
                 pinned.into_iter().filter_map(|id| record.current_id(id)),
             ));
             self.windows.announce();

@@ -1,29 +1,28 @@
 //! Creates the disk of a new node, and wipes that of an old one.
 
-use gloo_timers::future::TimeoutFuture;
-
 use super::Members;
 use browser::clock::wall_ms;
-use browser::deadline::Deadline;
 use browser::lock::{self, Mode};
 use model::cluster::time_limit::TimeLimit;
 use model::protocol::messages::TabMessage;
 use model::protocol::names;
 use model::recording::event::Occurrence;
+use model::tab::Finding;
 use model::{ApiError, Code};
 use storage::disk;
 use storage::registry::{self, RegistryError};
 
-/// How often to try to prepare a disk while an old node of the same id has its lock, and the pause.
-const CREATE_TRIES: usize = 20;
-const CREATE_RETRY_MS: u32 = 50;
+/// How long an old node of the same id may keep its lock before a new one gets a disk, in milliseconds.
+const OLD_NODE_MS: u32 = 1_000;
 /// How long confirming a removal may take before the disk is wiped.
 const CONFIRM: TimeLimit = TimeLimit {
     election_timeouts: 2,
     least_ms: 2_000.0,
 };
 /// How long a crashed node may keep its lock, in milliseconds.
-const CRASH_MS: f64 = 10_000.0;
+const CRASH_MS: u32 = 10_000;
+/// How often to crash a node that other tabs revive before they have heard that it must stay down.
+const CRASHES_MAX: usize = 5;
 
 impl Members {
     /// Gives a node that is to join an empty disk, and starts it in this tab.
@@ -32,21 +31,14 @@ impl Members {
         if peers.page.capabilities.time {
             registry::admit(cluster, id).await?;
             peers.read_record().await;
-            return self.local.start(id, false).await;
+            return self.nodes.host(id).await;
         }
         let identity = peers.connected().await?.identity;
-        for tries in 1.. {
-            match registry::prepare_joiner(cluster, identity, id).await {
-                Err(RegistryError::Running { .. }) if tries < CREATE_TRIES => {
-                    TimeoutFuture::new(CREATE_RETRY_MS).await
-                }
-                Err(error) => return Err(error.into()),
-                Ok(_) => break,
-            }
-        }
+        peers.await_free(&[id], OLD_NODE_MS).await;
+        registry::prepare_joiner(cluster, identity, id).await?;
         peers.record_changed().await;
-        peers.forget_node(id, wall_ms());
-        match self.local.start(id, false).await {
+        peers.learn(Finding::Wiped(id, wall_ms()));
+        match self.nodes.host(id).await {
             Err(error) if error.code == Code::AlreadyRunning => Ok(()),
             started => started,
         }
@@ -79,8 +71,7 @@ impl Members {
             .check_offered(peers.backend.has_disk(id), "Wiping a disk")?;
         peers.state().check_listed(id)?;
         self.nodes.set_stopped(id, true).await?;
-        // A spare worker may still have the order to take the node.
-        let deadline = Deadline::after(CRASH_MS);
+        let mut crashes = 0;
         loop {
             if let Err(error) = self.nodes.crash(id).await
                 && error.code != Code::NotRunning
@@ -88,10 +79,13 @@ impl Members {
                 self.nodes.set_stopped(id, false).await?;
                 return Err(error);
             }
+            crashes += 1;
+            // A spare worker may still have had the order to take the node.
+            let is_decided = || peers.state().is_running(id) || peers.tab.get().is_free(id);
+            peers.query_locks().await;
+            peers.page.updates.wait_until(CRASH_MS, is_decided).await;
             match self.erase(id).await {
-                Err(error)
-                    if error.code == Code::AlreadyRunning
-                        && deadline.pause(CREATE_RETRY_MS).await => {}
+                Err(error) if error.code == Code::AlreadyRunning && crashes < CRASHES_MAX => {}
                 erased => return erased,
             }
         }
@@ -119,7 +113,7 @@ impl Members {
         registry::forget(cluster, id).await?;
         let at_ms = wall_ms();
         peers.send(TabMessage::Wiped { node: id, at_ms });
-        peers.forget_node(id, at_ms);
+        peers.learn(Finding::Wiped(id, at_ms));
         peers.record_changed().await;
         peers.report(id, Occurrence::Wiped { is_member });
         Ok(())

@@ -14,7 +14,6 @@ use tabraft::client::Operation;
 use tabraft::wire::{Answer, Ask, Read};
 
 use self::lock::LockGuard;
-use super::local::LocalNodes;
 use super::nodes::Nodes;
 use super::peers::Peers;
 use browser::clock::within;
@@ -23,14 +22,14 @@ use model::api::notice::Cause;
 use model::cluster::membership::{
     Change, Context, Goal, Input, Output, TIME_LIMIT, TIMEOUT_MS, Unfinished,
 };
-use model::protocol::messages::{Action, NodeCommand};
+use model::protocol::messages::{NodeCall, NodeCommand};
 use model::recording::event::Occurrence;
+use model::tab::Command;
 use model::{ApiError, Code};
 use storage::registry;
 
 pub struct Members {
     peers: &'static Peers,
-    local: &'static LocalNodes,
     nodes: &'static Nodes,
     unfinished: RefCell<Unfinished>,
     /// Held by the one change of this tab that has the membership lock, or has requested it.
@@ -42,14 +41,9 @@ pub struct Members {
 }
 
 impl Members {
-    pub(super) fn new(
-        peers: &'static Peers,
-        local: &'static LocalNodes,
-        nodes: &'static Nodes,
-    ) -> Self {
+    pub(super) fn new(peers: &'static Peers, nodes: &'static Nodes) -> Self {
         Self {
             peers,
-            local,
             nodes,
             unfinished: RefCell::default(),
             turn: Mutex::default(),
@@ -115,6 +109,10 @@ impl Members {
         match output {
             Output::Refresh => peers.refresh().await?,
             Output::QueryLocks => peers.query_locks().await,
+            Output::AwaitEnd { id, timeout_ms } => {
+                let has_ended = || !peers.state().is_running(id);
+                peers.page.updates.wait_until(timeout_ms, has_ended).await;
+            }
             Output::Sleep { ms } => TimeoutFuture::new(ms).await,
             Output::Lock {
                 purpose,
@@ -170,7 +168,7 @@ impl Members {
             Output::Create(id) => self.start_in_time(id, self.create(id)).await?,
             Output::Start(id) => self.start_in_time(id, self.nodes.start(id)).await?,
             Output::Stop(id) => {
-                if let Err(error) = self.nodes.call(id, Action::Stop).await
+                if let Err(error) = self.nodes.call(id, NodeCall::Stop).await
                     && !matches!(error.code, Code::NotRunning | Code::Removed)
                 {
                     peers.page.notices.add(
@@ -204,7 +202,7 @@ impl Members {
         start: impl Future<Output = Result<(), ApiError>>,
     ) -> Result<(), ApiError> {
         within(start, TIMEOUT_MS as u32).await.unwrap_or_else(|| {
-            self.local.workers.terminate(id);
+            self.peers.tab.tell(Command::Abandon(id));
             let sentence = format!("Node {id} did not start in time.");
             Err(ApiError::new(Code::Timeout, sentence))
         })

@@ -22,7 +22,7 @@ impl Nodes {
         let tab = peers.state().tab_of(id).cloned();
         let tab = tab.ok_or_else(|| ApiError::not_running(id))?;
         if tab == *own {
-            self.local.close_tab();
+            self.close_this_tab();
         }
         peers.send(TabMessage::Close { tab: tab.clone() });
         let has_ended = || !peers.state().is_running(id) || peers.state().tab_of(id) != Some(&tab);

@@ -3,7 +3,8 @@
 use super::Nodes;
 use crate::page::{address, window};
 use model::protocol::names::TabId;
-use model::{ApiError, Code};
+use model::tab::{Command, Finding};
+use model::{ApiError, Code, Update};
 
 /// How long a newly opened tab may take to take over its node, in milliseconds.
 const OPEN_TAB_TIMEOUT_MS: u32 = 10_000;
@@ -27,8 +28,22 @@ impl Nodes {
             // With `noopener`, it gets its own process, and the browser doesn't tell whether it has opened.
             window::open(&url, "_blank", "noopener").await?;
         }
-        self.while_starting(id, self.await_new_tab(id, before, &url))
+        self.while_leaving(id, self.await_new_tab(id, before, &url))
             .await
+    }
+
+    /// Lists a node as starting while a new tab or window takes it.
+    pub(in crate::control) async fn while_leaving<T>(
+        &self,
+        id: u64,
+        moved: impl Future<Output = T>,
+    ) -> T {
+        self.leaving.borrow_mut().insert(id);
+        self.peers.page.updates.publish(Update::Status);
+        let result = moved.await;
+        self.leaving.borrow_mut().remove(&id);
+        self.peers.page.updates.publish(Update::Status);
+        result
     }
 
     /// Checks that a new tab can take a node. Returns the node's last tab.
@@ -42,7 +57,7 @@ impl Nodes {
         peers.state().check_listed(id)?;
         self.check_joined(id)?;
         // Whatever made it fail here may not affect the new tab.
-        peers.state.borrow_mut().forget_failure(id);
+        peers.ask(Command::Learn(Finding::Retry(id))).await?;
         Ok(peers.state().tab_of(id).cloned())
     }
 

@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use super::counter::Counter;
-use super::local::LocalNodes;
 use super::nodes::Nodes;
 use super::peers::Peers;
 use crate::page::{address, popup, reload};
@@ -19,10 +18,10 @@ use model::cluster::windows::WindowStatus;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::{self, TabId};
 use model::settings::{Hosting, View};
+use model::tab::Finding;
 
 pub struct Windows {
     peers: &'static Peers,
-    local: &'static LocalNodes,
     nodes: &'static Nodes,
     counter: &'static Counter,
     /// The open windows, each with its node.
@@ -43,13 +42,11 @@ pub struct Windows {
 impl Windows {
     pub(super) fn new(
         peers: &'static Peers,
-        local: &'static LocalNodes,
         nodes: &'static Nodes,
         counter: &'static Counter,
     ) -> Self {
         Self {
             peers,
-            local,
             nodes,
             counter,
             open: RefCell::default(),
@@ -141,8 +138,8 @@ impl Windows {
     /// Switches this page to a node's view.
     pub fn show_node(&'static self, id: u64) {
         if self.own().is_none() {
-            self.pinned_before.set(Some(self.local.pinned()));
-            self.local.set_pinned(&[id]);
+            self.pinned_before.set(Some(self.nodes.pinned()));
+            self.nodes.set_pinned(&[id]);
         }
         self.set_view(View::Node);
         self.move_to_place();
@@ -151,7 +148,7 @@ impl Windows {
     /// Switches to the whole page. A small window grows for that.
     pub fn show_cluster(&'static self) {
         if let Some(ids) = self.pinned_before.take() {
-            self.local.set_pinned(&ids);
+            self.nodes.set_pinned(&ids);
         }
         self.set_view(View::All);
         if let Some(place) = popup::screen().place_of_page() {
@@ -163,7 +160,7 @@ impl Windows {
     pub(crate) fn unpin(&self) {
         match self.own() {
             Some(_) => self.pinned_before.set(Some(Vec::new())),
-            None => self.local.set_pinned(&[]),
+            None => self.nodes.set_pinned(&[]),
         }
     }
 
@@ -231,9 +228,9 @@ impl Windows {
     pub(super) fn on_window(&'static self, tab: TabId, node: Option<u64>, departure_ms: u64) {
         self.pages.borrow_mut().remove(&tab);
         if node.is_some() {
-            self.peers.watch_tab(&tab);
+            self.peers.learn(Finding::Tab(tab.clone()));
         } else if popup::is_ours() {
-            self.peers.watch_tab(&tab);
+            self.peers.learn(Finding::Tab(tab.clone()));
             self.pages.borrow_mut().insert(tab.clone(), departure_ms);
         }
         match node {
@@ -248,7 +245,7 @@ impl Windows {
         if self.viewed().is_some() {
             self.show_cluster();
         }
-        self.local.set_pinned(&[]);
+        self.nodes.set_pinned(&[]);
         self.announce();
         self.pages.borrow_mut().clear();
     }

@@ -2,26 +2,28 @@
 
 use std::pin::pin;
 
+use futures_util::future::{Either, select};
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 
 use super::Windows;
 use crate::error::warn_if_failed;
 use crate::page::{address, popup, window};
-use browser::clock::within;
 use browser::web_storage;
 use model::api::notice::Cause;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::{self, TabId};
 use model::protocol::storage_keys::local;
 use model::recording::event::Occurrence;
+use model::tab::{Command, Placement};
 use model::{ApiError, Code};
 
 /// How long a node may take to move, in milliseconds.
 const MOVE_MS: u32 = 30_000;
+/// How often to look whether a window that loads was closed, in milliseconds. The browser has no event for that.
 const CLOSED_POLL_MS: u32 = 500;
-/// How often a move looks for an obstacle, in milliseconds. A disk that was just repaired has caught up by then.
-const OBSTACLE_POLL_MS: u32 = 2_000;
+/// How long a move ignores obstacles, in milliseconds. A disk that was just repaired has caught up by then.
+const OBSTACLE_AFTER_MS: u32 = 2_000;
 /// How long a tab that is to close waits for its last node to leave, in milliseconds.
 const LEAVE_MS: u32 = 600_000;
 
@@ -61,10 +63,10 @@ impl Windows {
             }
             Some(_) => {}
             // Opening it again would reload it.
-            None if self.nodes.starting_elsewhere.borrow().contains(&id) => {}
+            None if self.nodes.leaving.borrow().contains(&id) => {}
             None => {
                 self.nodes
-                    .while_starting(id, self.open_window(id, &name))
+                    .while_leaving(id, self.open_window(id, &name))
                     .await?
             }
         }
@@ -81,7 +83,7 @@ impl Windows {
         };
         // Otherwise this tab would close when its own node gets a window.
         if self.own().is_none() {
-            self.local.set_pinned(&[]);
+            self.nodes.set_pinned(&[]);
         }
         self.note_departure();
         self.release(id);
@@ -109,7 +111,10 @@ impl Windows {
                 return Ok(());
             }
             if has_loaded() {
-                self.check_no_obstacle(id).await?;
+                self.peers
+                    .state()
+                    .obstacle_to_move(id)
+                    .map_or(Ok(()), Err)?;
             }
         }
         if has_loaded() {
@@ -119,10 +124,17 @@ impl Windows {
         Err(ApiError::new(Code::Timeout, sentence))
     }
 
-    /// Fails if a node can't leave its tab until the visitor acts.
-    async fn check_no_obstacle(&self, id: u64) -> Result<(), ApiError> {
+    /// Waits until a move has taken too long. Returns earlier, with the reason, if the node can't leave its tab until the
+    /// visitor acts.
+    async fn await_obstacle(&self, id: u64) -> Option<ApiError> {
+        TimeoutFuture::new(OBSTACLE_AFTER_MS).await;
         self.peers.query_locks().await;
-        self.peers.state().obstacle_to_move(id).map_or(Ok(()), Err)
+        let obstacle = || self.peers.state().obstacle_to_move(id);
+        let updates = &self.peers.page.updates;
+        updates
+            .wait_until(MOVE_MS - OBSTACLE_AFTER_MS, || obstacle().is_some())
+            .await;
+        obstacle()
     }
 
     /// *Back to one page*. A small window leaves that to an ordinary page if there is one, so that only that page remains.
@@ -134,12 +146,17 @@ impl Windows {
             return self.take_all().await;
         };
         // The other page closes this window once it has this window's node.
-        for _ in 0..MOVE_MS / OBSTACLE_POLL_MS {
-            TimeoutFuture::new(OBSTACLE_POLL_MS).await;
-            let Some(id) = self.own() else {
-                return Ok(());
-            };
-            self.check_no_obstacle(id).await?;
+        let Some(id) = self.own() else {
+            return Ok(());
+        };
+        let is_ordinary = self
+            .peers
+            .page
+            .updates
+            .wait_until(2 * MOVE_MS, || self.own().is_none());
+        match select(pin!(is_ordinary), pin!(self.await_obstacle(id))).await {
+            Either::Left(_) => return Ok(()),
+            Either::Right((obstacle, _)) => obstacle.map_or(Ok(()), Err)?,
         }
         let sentence = format!(
             "Tab {} has not taken the nodes yet. Show that tab, or close it and press again.",
@@ -192,7 +209,7 @@ impl Windows {
                 Err(error) if error.code == Code::Timeout => {
                     notices.add(Cause::Start(id), &error.message)
                 }
-                Err(error) => self.local.show_start_error(id, &error),
+                Err(error) => self.nodes.show_start_error(id, &error),
             }
         }
         self.peers.send(TabMessage::CloseWindows);
@@ -204,25 +221,17 @@ impl Windows {
     /// # Errors
     /// `TIMEOUT` if the node hasn't arrived yet, although it still may; otherwise why it can't start here.
     pub async fn move_here(&'static self, id: u64) -> Result<(), ApiError> {
-        let runs_here = || self.local.workers.running().contains(&id);
+        let runs_here = || self.peers.placement(id) == Placement::Here;
         if runs_here() {
             return Ok(());
         }
-        // It may be waiting for a tab that has refused.
-        self.local.workers.terminate(id);
         self.release(id);
-        let mut moving = pin!(self.nodes.take_over(id, self.own() == Some(id)));
-        for _ in 0..MOVE_MS / OBSTACLE_POLL_MS {
-            if let Some(result) = within(&mut moving, OBSTACLE_POLL_MS).await {
-                return result;
-            }
-            if let Err(obstacle) = self.check_no_obstacle(id).await
-                && !runs_here()
-            {
-                return Err(obstacle);
-            }
+        let moving = pin!(self.nodes.take_over(id, self.own() == Some(id)));
+        match select(moving, pin!(self.await_obstacle(id))).await {
+            Either::Left((result, _)) => result,
+            Either::Right((_, moving)) if runs_here() => moving.await,
+            Either::Right(_) => Err(self.peers.state().explain_late_move(id)),
         }
-        Err(self.peers.state().explain_late_move(id))
     }
 
     fn release(&self, node: u64) {
@@ -236,15 +245,15 @@ impl Windows {
         if !self.is_this_tab(tab) {
             return;
         }
-        let mut pinned = self.local.pinned();
+        let mut pinned = self.nodes.pinned();
         if !pinned.contains(&id) {
             return self.note_departure();
         }
         if self.own().is_some() {
-            return self.local.workers.set_pinned(id, false);
+            return self.peers.tab.tell(Command::Unpin(id));
         }
         pinned.retain(|other| *other != id);
-        self.local.set_pinned(&pinned);
+        self.nodes.set_pinned(&pinned);
         spawn_local(async {
             let is_empty = || self.status().here.is_empty();
             if self.peers.page.updates.wait_until(LEAVE_MS, is_empty).await {

@@ -12,12 +12,12 @@ use wasm_bindgen_futures::spawn_local;
 use super::server;
 use crate::control::Control;
 use crate::data::Data;
-use crate::workers::WorkerEvent;
 use browser::clock::within;
 use model::Code;
 use model::api::notice::Cause;
 use model::protocol::messages::TabMessage;
 use model::settings::Hosting;
+use model::tab::{Command, Placement};
 
 /// How often to check whether a node can start, in milliseconds. The room frees the lock of a
 /// silent worker only after some seconds.
@@ -43,7 +43,7 @@ impl Keeper {
         self.start_due(control).await;
         control.peers.query_locks().await;
         if control.status().nodes.iter().all(|node| node.here) {
-            control.local.elect_at_once();
+            control.peers.tab.tell(Command::Elect);
         }
         spawn_local(async {
             loop {
@@ -53,21 +53,13 @@ impl Keeper {
         });
     }
 
-    /// A worker that has lost its connection hasn't failed.
-    pub fn update_due(&self, id: u64, event: WorkerEvent) -> WorkerEvent {
-        match &event {
-            WorkerEvent::Failed(error, _)
-                if matches!(error.code, Code::LockLost | Code::NoLocks) =>
-            {
-                self.due.borrow_mut().insert(id);
-                return WorkerEvent::Ended;
-            }
-            // If it is still due, its files could not be loaded.
-            WorkerEvent::Failed(error, _) if error.code == Code::Panic => {}
-            WorkerEvent::Started | WorkerEvent::Failed(..) => _ = self.due.borrow_mut().remove(&id),
-            _ => {}
-        }
-        event
+    pub fn set_due(&self, id: u64, is_due: bool) {
+        let mut due = self.due.borrow_mut();
+        _ = if is_due {
+            due.insert(id)
+        } else {
+            due.remove(&id)
+        };
     }
 
     pub fn on_room_changed(&self, control: &'static Control, data: &Data) {
@@ -76,8 +68,9 @@ impl Keeper {
         if !room.is_connected && !was_cut_off {
             peers.page.notices.add(Cause::Room, CUT_OFF);
             for &id in room.own_nodes() {
-                if control.local.terminate(id) {
-                    self.due.borrow_mut().insert(id);
+                if peers.placement(id).has_worker_here() {
+                    peers.tab.tell(Command::Abandon(id));
+                    self.set_due(id, true);
                 }
             }
         } else if room.is_connected && was_cut_off {
@@ -87,32 +80,28 @@ impl Keeper {
             control.on_message(String::new(), TabMessage::Hello);
             peers.send(TabMessage::Hello);
         }
-        peers.retarget_and_publish();
-        spawn_local(peers.read_record());
+        peers.configure();
+        peers.tab.tell(Command::ReadRecord);
     }
 
     async fn start_due(&self, control: &Control) {
-        let (room, peers, local) = (
-            server::room().unwrap_or_default(),
-            control.peers,
-            control.local,
-        );
+        let (room, peers) = (server::room().unwrap_or_default(), control.peers);
         let was_first = self.is_first.replace(room.is_first);
         if room.is_first && !was_first && peers.page.settings().host != Hosting::None {
             self.due.borrow_mut().extend(
                 room.own_nodes()
                     .iter()
-                    .filter(|id| !local.workers.has(**id)),
+                    .filter(|id| !peers.placement(**id).has_worker_here()),
             );
         }
         let mut ids = peers.state().record.to_run();
         ids.retain(|id| self.due.borrow().contains(id) && !self.is_cut_off.get());
-        ids.retain(|id| !peers.state().is_running(*id) && !local.workers.has(*id));
-        let start = async |id| match within(local.start(id, false), START_MS).await {
+        ids.retain(|id| peers.placement(*id) == Placement::Down);
+        let start = async |id| match within(control.nodes.host(id), START_MS).await {
             // The node's row says why it has failed.
             Some(Err(error)) if error.code == Code::Panic => TimeoutFuture::new(RETRY_MS).await,
             Some(_) => {}
-            None => _ = local.workers.terminate(id),
+            None => peers.tab.tell(Command::Abandon(id)),
         };
         join_all(ids.into_iter().map(start)).await;
     }

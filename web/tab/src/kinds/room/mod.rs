@@ -13,6 +13,7 @@ pub mod teacher;
 use std::rc::Rc;
 
 use futures_util::future::ready;
+use gloo_timers::callback::Interval;
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 
@@ -28,14 +29,16 @@ use crate::page::window;
 use crate::state::PageState;
 use crate::state::capabilities::{Capabilities, Words};
 use crate::time::Time;
-use crate::workers::WorkerEvent;
 use model::api::notice::Cause;
 use model::settings::{Durability, Settings};
+use model::tab::{Event, Kind};
 use model::{ApiError, Code, State, Status};
 use storage::registry::{self, ClusterRecord};
 
 /// How often to look whether the teacher has begun, in milliseconds.
 const BEGUN_LOOK_MS: u32 = 100;
+/// How often to ask which nodes run, in milliseconds. A request for a lock would end with the connection to the room.
+const LOCKS_EVERY_MS: u32 = 250;
 
 /// With more in flight, a slow network would drop some of it.
 const WINDOW_BYTES: usize = 256 << 10;
@@ -90,7 +93,9 @@ impl ClusterKind for RoomCluster {
         Box::pin(async {
             let record = record(self.control.peers.page).await?;
             self.control.join(self.data, record, "")?;
-            self.control.watch_locks();
+            self.control.follow_nodes();
+            let tab = &self.control.peers.tab;
+            Interval::new(LOCKS_EVERY_MS, || tab.send(Event::Poll)).forget();
             spawn_local(tabs::count_page());
             self.keeper.begin(self.control).await;
             Ok(())
@@ -129,6 +134,10 @@ impl ClusterKind for RoomCluster {
 }
 
 impl Backend for Keeper {
+    fn kind(&self) -> Kind {
+        Kind::Room
+    }
+
     /// A room carries no message above 8 MiB, and the message has headers too.
     fn page_bytes_max(&self) -> Option<u32> {
         Some((8 << 20) - (4 << 10))
@@ -166,8 +175,18 @@ impl Backend for Keeper {
         }))
     }
 
-    fn on_worker_event(&self, id: u64, event: WorkerEvent) -> WorkerEvent {
-        self.update_due(id, event)
+    fn on_started(&self, id: u64) {
+        self.set_due(id, false);
+    }
+
+    fn on_failed(&self, id: u64, code: Code) {
+        match code {
+            // The worker has lost its connection.
+            Code::LockLost | Code::NoLocks => self.set_due(id, true),
+            // If the node is still due, its files could not be loaded, or the room hasn't freed its lock yet.
+            Code::Panic | Code::AlreadyRunning => {}
+            _ => self.set_due(id, false),
+        }
     }
 
     fn check_change_of_members(&self) -> Result<(), ApiError> {

@@ -21,6 +21,7 @@ use model::api::notice::Cause;
 use model::cluster::state::ClusterRecord;
 use model::protocol::simulated::{IDENTITY, Moment, Start, ToSimulation};
 use model::settings::Simulation;
+use model::tab::{Event, Kind};
 use model::{ApiError, Code, FaultyLink, LinkFault};
 use storage::registry::record::keep_unstored;
 
@@ -47,6 +48,10 @@ pub(super) struct SimulatedCluster {
 struct SimulatedBackend;
 
 impl Backend for SimulatedBackend {
+    fn kind(&self) -> Kind {
+        Kind::Simulation
+    }
+
     fn disks(&self) -> Option<Vec<u64>> {
         Some(Vec::new())
     }
@@ -66,7 +71,7 @@ impl ClusterKind for SimulatedCluster {
     }
 
     fn faults(&self) -> Vec<FaultyLink> {
-        let mut faults = self.control.peers.state().links.faults();
+        let mut faults = self.control.peers.links.borrow().faults();
         for (from, to) in self.control.peers.time.moment().unwrap_or_default().cuts {
             faults.retain(|link| (link.from, link.to) != (from, to));
             faults.push(FaultyLink {
@@ -94,8 +99,10 @@ impl SimulatedCluster {
             self.control.peers.time,
         );
         let on_moment = |moment: &Moment| {
-            peers.state.borrow_mut().has_simulated_cuts = !moment.cuts.is_empty();
-            peers.set_running(moment.running.iter().copied().collect());
+            peers.tab.send(Event::Simulated {
+                running: moment.running.iter().copied().collect(),
+                has_cuts: !moment.cuts.is_empty(),
+            })
         };
         let ready = time.start(on_moment, |jump| {
             travel::on_jump(self.control, self.data, jump)
@@ -137,7 +144,10 @@ impl SimulatedCluster {
         time.begin(!own.is_stopped, own.speed, start)?;
         keep_unstored(record.clone());
         // All nodes start with the simulation. Until it reports, they would be drawn as down.
-        peers.set_running(record.members.iter().copied().collect());
+        peers.tab.send(Event::Simulated {
+            running: record.members.iter().copied().collect(),
+            has_cuts: false,
+        });
         self.control.join(self.data, record, "")?;
         if let Some(position) = &own.puzzle {
             return time.send(&ToSimulation::Puzzle(position.clone()));
@@ -169,7 +179,7 @@ impl SimulatedCluster {
             ..
         }: &Simulation,
     ) -> Result<(), ApiError> {
-        if !cut.is_empty() || !self.control.peers.links_for_nodes().is_empty() {
+        if !cut.is_empty() || !self.control.peers.setup().faults().is_empty() {
             let links = cut.iter().map(|&(from, to)| FaultyLink {
                 from,
                 to,

@@ -2,6 +2,7 @@
 //! happened yet.
 
 use tabraft::client::Input;
+use wasm_bindgen_futures::spawn_local;
 
 use crate::control::Control;
 use crate::data::Data;
@@ -11,6 +12,7 @@ use model::cluster::state::{ClusterRecord, ClusterState};
 use model::protocol::names::PLACE;
 use model::protocol::simulated::{IDENTITY, Jump};
 use model::settings::merged;
+use model::tab::{Command, Finding};
 use model::{Change, FaultyLink, NodeStatus, Update};
 use storage::registry::record::keep_unstored;
 
@@ -38,7 +40,7 @@ pub fn on_jump(control: &'static Control, data: &Data, jump: Jump) {
     keep_unstored(state.record.clone());
     let stamp = merged::stamp(
         wall_ms(),
-        peers.state().links.newest(),
+        peers.links.borrow().newest(),
         &connection.tabs.tab,
     );
     let (single, all_links) = FaultyLink::split(&jump.links);
@@ -77,7 +79,10 @@ pub fn on_jump(control: &'static Control, data: &Data, jump: Jump) {
             .filter(|id| !jump.down.contains(id))
             .collect(),
     );
-    peers.state.replace(state);
+    peers.links.replace(state.links.clone());
+    let jumped = peers
+        .tab
+        .ask(Command::Learn(Finding::Jump(Box::new(state))));
 
     let mut settings = page
         .settings()
@@ -103,10 +108,12 @@ pub fn on_jump(control: &'static Control, data: &Data, jump: Jump) {
     ] {
         page.updates.publish(update);
     }
-    if goes_back {
-        control.outcomes.on_rewind();
-    }
-    peers.retarget_and_publish();
+    peers.configure();
+    spawn_local(async move {
+        if jumped.await.is_ok() && goes_back {
+            control.outcomes.on_rewind();
+        }
+    });
 }
 
 fn record_at(jump: &Jump) -> ClusterRecord {

@@ -1,7 +1,6 @@
 //! Decides which nodes this tab hosts when it opens, and takes them over from other tabs.
 
 use futures_util::future::join_all;
-use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 
 use crate::control::Control;
@@ -10,18 +9,18 @@ use crate::page::reload;
 use browser::clock::wall_ms;
 use browser::clock::within;
 use browser::lock::{self, Mode};
-use browser::running_time::running_ms;
 use model::Event;
 use model::api::notice::Cause;
 use model::cluster::state::ClusterRecord;
 use model::protocol::names;
 use model::recording::event::Occurrence;
 use model::settings::Hosting;
+use model::tab::{Command, Finding, Placement};
 use model::{ApiError, Code};
 use storage::disk;
 
 /// How long a reloaded tab waits for its former workers to release their locks, in milliseconds.
-const RELOAD_MS: f64 = 2_000.0;
+const RELOAD_MS: u32 = 2_000;
 /// How long other tabs wait while one decides what to host, in milliseconds.
 const DECISION_MS: u32 = 10_000;
 
@@ -30,7 +29,10 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
     // Other nodes report a wiped disk when they try to start.
     for &id in &record.stopped {
         if disk::is_empty(&peers.page.name, id).await == Ok(true) {
-            peers.forget_node(id, wall_ms());
+            peers
+                .tab
+                .ask(Command::Learn(Finding::Wiped(id, wall_ms())))
+                .await?;
         }
     }
     let mut before = reload::hosted_before(&peers.page.name);
@@ -81,7 +83,7 @@ async fn host_free_nodes(
     members: Option<Vec<u64>>,
     before: reload::Before,
 ) -> Result<(), ApiError> {
-    let (peers, local) = (control.peers, control.local);
+    let (peers, nodes) = (control.peers, control.nodes);
     let name = names::opening_lock(&peers.page.name);
     // Another tab may freeze while it decides. Each node's own lock still prevents two hosts.
     let decision = within(lock::acquire(&name, Mode::Wait), DECISION_MS)
@@ -89,33 +91,28 @@ async fn host_free_nodes(
         .transpose();
     let _decision = decision.map_err(|error| ApiError::new(Code::NoLocks, error.to_string()))?;
 
-    let is_free = |id: &u64| !peers.state().is_running(*id);
+    let is_free = |id: &u64| peers.tab.get().is_free(*id);
     // The former tab is this one, whose workers may not have ended yet, or the one that it was
     // duplicated from.
     let is_in_other_tab = |id: &u64| {
-        !is_free(id)
+        peers.state().is_running(*id)
             && peers
                 .state()
                 .tab_of(*id)
                 .is_some_and(|tab| *tab != before.tab)
     };
-    let deadline = running_ms() + RELOAD_MS;
-    let ids = loop {
-        peers.query_locks().await;
-        if let Some(members) = &members
-            && members.iter().all(is_free)
-        {
-            break members.clone();
-        }
-        if before
-            .hosted
-            .iter()
-            .all(|id| is_free(id) || is_in_other_tab(id))
-            || running_ms() >= deadline
-        {
-            break before.hosted.iter().copied().filter(is_free).collect();
-        }
-        TimeoutFuture::new(20).await;
+    let all_free = || {
+        members
+            .as_ref()
+            .filter(|members| members.iter().all(is_free))
+    };
+    let is_settled = |id: &u64| is_free(id) || is_in_other_tab(id);
+    let is_decided = || all_free().is_some() || before.hosted.iter().all(is_settled);
+    peers.query_locks().await;
+    peers.page.updates.wait_until(RELOAD_MS, is_decided).await;
+    let ids = match all_free() {
+        Some(members) => members.clone(),
+        None => before.hosted.iter().copied().filter(is_free).collect(),
     };
     for id in before.hosted.iter().copied().filter(is_in_other_tab) {
         // On a new visit, the other tab may have had them for a long time.
@@ -123,9 +120,9 @@ async fn host_free_nodes(
             take_over(control, id, false);
         }
     }
-    join_all(ids.iter().map(|id| local.try_start(*id, false))).await;
+    join_all(ids.iter().map(|id| nodes.try_to_host(*id))).await;
     if members.is_some_and(|members| ids.len() == members.len()) {
-        local.elect_at_once();
+        peers.tab.tell(Command::Elect);
         notify_of_healed_links(peers);
     }
     Ok(())
@@ -133,7 +130,7 @@ async fn host_free_nodes(
 
 /// Says so if the links were faulty before this tab's reload, and no other tab has kept their faults.
 fn notify_of_healed_links(peers: &Peers) {
-    if reload::had_faulty_links(&peers.page.name) && peers.state().links.newest() == 0 {
+    if reload::had_faulty_links(&peers.page.name) && peers.links.borrow().newest() == 0 {
         reload::remember_faulty_links(&peers.page.name, false);
         let event = Event::of(0, 0, wall_ms(), &Occurrence::HealedByReload);
         peers.page.events.add(event);
@@ -141,14 +138,14 @@ fn notify_of_healed_links(peers: &Peers) {
 }
 
 fn take_over(control: &'static Control, id: u64, pinned: bool) {
-    let (peers, local) = (control.peers, control.local);
+    let (peers, nodes) = (control.peers, control.nodes);
     spawn_local(async move {
-        if let Err(error) = control.nodes.take_over(id, pinned).await {
-            local.show_start_error(id, &error);
+        if let Err(error) = nodes.take_over(id, pinned).await {
+            nodes.show_start_error(id, &error);
         } else if peers
             .state()
             .running()
-            .all(|other| local.workers.has(other))
+            .all(|other| peers.placement(other) != Placement::Elsewhere)
         {
             notify_of_healed_links(peers);
         }

@@ -20,8 +20,10 @@ use crate::tabs::tab_name;
 use crate::time::Time;
 use crate::workers;
 use browser::frame;
+use browser::lock::{self, Mode};
 use model::api::notice::Cause;
 use model::api::status::NODES_MAX;
+use model::protocol::names;
 use model::recording::event::Occurrence;
 use model::settings::Durability;
 use model::settings::{Hosting, Settings};
@@ -133,14 +135,13 @@ impl TabCluster {
         let tab_name = tab_name.unwrap_or_default();
         control.join(self.data, record.clone(), &tab_name)?;
         // A duplicate of a tab gets another name.
-        if reload::is_reload() && tab_name == model::protocol::names::tab_name(&former.tab) {
+        if reload::is_reload() && tab_name == names::tab_name(&former.tab) {
             for id in former.hosted {
                 peers.report(id, Occurrence::TabReloaded(tab_name.clone()));
             }
         }
-        control.watch_locks();
-        peers.follow_nodes();
-        join(peers.hold_tab_lock(), peers.query_locks()).await;
+        control.follow_nodes();
+        join(self.hold_tab_lock(), peers.query_locks()).await;
         control.windows.join();
         join(
             hosting::decide(control, &record),
@@ -148,6 +149,19 @@ impl TabCluster {
         )
         .await
         .0
+    }
+
+    /// Holds this tab's lock until the page ends. Its release tells the other tabs that this tab's nodes have ended with it.
+    async fn hold_tab_lock(&self) {
+        let peers = self.control.peers;
+        let Some(connection) = peers.connection() else {
+            return;
+        };
+        let name = names::alive_lock_of_tab(&peers.page.name, &connection.tabs.tab);
+        // Without locks, no node can start here, and that is reported.
+        if let Ok(held) = lock::acquire(&name, Mode::Wait).await {
+            crate::leak(held);
+        }
     }
 
     /// The similar cluster has the same settings and number of voters, but no data. It has a name
