@@ -305,7 +305,7 @@ impl Tab {
     /// A worker that has failed to start says nothing about the one that runs the node.
     fn outlive_failure(&mut self, node: u64) {
         if self.running_epoch(node).is_some() && self.cluster.failure(node).is_some() {
-            self.cluster.forget_failure(node);
+            self.cluster.on_started(node);
             self.has_changed = true;
         }
     }

@@ -163,9 +163,9 @@ impl Tab {
             self.call_worker(node, self.setup.update());
         }
         self.cluster.waiting.remove(&node);
-        self.cluster.on_started(node);
         self.hear_of(node, epoch, Some(&self.id.clone()));
         self.confirm_running(node, epoch);
+        self.cluster.on_started(node);
         self.expect_last_message(node);
         self.act(Action::Started(node));
         self.give_worker_reply(id, Some(START_CALL), &Ok(CommandResult::Nothing));

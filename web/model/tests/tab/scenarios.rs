@@ -188,6 +188,22 @@ fn a_waiting_worker_that_fails_does_not_mark_the_running_node() {
 }
 
 #[test]
+fn the_first_start_after_an_automatic_restart_succeeds() {
+    play(Revive::Auto, |world| {
+        let full = FromWorker::Failed(ApiError::new(Code::StorageFull, ""));
+        world.give_up(world.host_of(2).unwrap(), full);
+        world.run_for(11_000);
+        for page in [A, B] {
+            world.ask(page, Command::Start(2)).unwrap();
+            assert_eq!(
+                world.error(page, Command::Start(2)).code,
+                Code::AlreadyRunning
+            );
+        }
+    });
+}
+
+#[test]
 fn a_call_passes_a_worker_that_the_browser_has_ended() {
     play(Revive::Manual, |world| {
         world.fall_silent(world.host_of(2).unwrap());
