@@ -1,9 +1,10 @@
 //! The steps that take a call to a node's host, and carry it out there.
 //!
 //! The caller's tab sends the call to all tabs, with the epoch that it is meant for. The tab that runs this epoch takes the
-//! same steps as for a call of its own page, and sends the result back. So a call can't hit a later worker of the node.
+//! same steps as for a call of its own page, and sends the result back. So such a call can't hit a later worker of the node. A call
+//! names no epoch if it is a hand-over, if the node is simulated, or if the node's worker hasn't reported yet.
 
-use super::commands::{CallId, Caller, OK, Open, Progress, Step};
+use super::commands::{CallId, Caller, DEADLINE_MS, OK, Open, Progress, Step};
 use super::starts::Reason;
 use super::{Action, Kind, Placement, Tab, Timer};
 use crate::protocol::messages::{NodeCall, Reply, TabMessage, WorkerCall};
@@ -128,7 +129,12 @@ impl Tab {
             self.answer(caller, node, Err(error));
             return None;
         }
-        self.open_for(caller, node, Step::Call(request, step), request.timeout_ms)
+        // A call's own time begins after the change of the record, so that a node that is marked also gets the call.
+        let timeout_ms = match step {
+            CallStep::Mark => DEADLINE_MS,
+            _ => request.timeout_ms,
+        };
+        self.open_for(caller, node, Step::Call(request, step), timeout_ms)
     }
 
     /// Another tab has sent a call to all tabs.
@@ -179,7 +185,10 @@ impl Tab {
         step: CallStep,
     ) -> Progress {
         match (step, open.reply.take()) {
-            (CallStep::Mark, Some(Ok(_))) => request.next(CallStep::FindHost { query: None }),
+            (CallStep::Mark, Some(Ok(_))) => {
+                self.set_timer(Timer::Deadline(open.number), request.timeout_ms);
+                request.next(CallStep::FindHost { query: None })
+            }
             (CallStep::Mark, Some(error)) => Progress::Done(error),
             (CallStep::FindHost { query }, _) => self.find_host(open, request, query),
             (CallStep::Claim { epoch }, None) => self.claim(open, request, epoch),
@@ -294,6 +303,7 @@ impl Tab {
 
     /// A simulation knows best whether the node runs, and it can read the disk of one that doesn't.
     pub(super) fn call_simulation(&mut self, open: &mut Open, request: Request) -> Progress {
+        self.set_timer(Timer::Deadline(open.number), request.timeout_ms);
         self.send_call(open, request, None)
     }
 
@@ -383,11 +393,21 @@ impl Tab {
     }
 
     fn conclude(&mut self, open: &mut Open, request: Request, reply: Reply) -> Progress {
-        let is_down = matches!(&reply, Err(error) if error.code == Code::NotRunning);
+        let code = reply.as_ref().err().map(|error| error.code);
+        let (is_down, is_refused) = (
+            code == Some(Code::NotRunning),
+            code == Some(Code::Unsupported),
+        );
         match request.goal {
             Goal::Start(reason) => self.after_start(open, reason, reply),
             // Something else has ended it meanwhile, and the record keeps it stopped.
             Goal::Stop { was_running: true } if is_down => self.await_release(request),
+            // The host has refused, as a simulated puzzle does.
+            Goal::Stop { .. } if is_refused => {
+                let number = self.next_number();
+                self.mark_stopped(number, open.node, false);
+                Progress::Done(reply)
+            }
             _ if request.ends_node() && reply.is_ok() => self.await_release(request),
             _ => Progress::Done(reply),
         }

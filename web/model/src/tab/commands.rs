@@ -1,7 +1,7 @@
 //! Takes each command through its steps, and answers it exactly once.
 //!
-//! After every event, each open command looks whether what its step waits for has happened. A command that reaches its
-//! deadline fails with `TIMEOUT`, and its error says that it may still take effect. What the tab does on its own, such as a
+//! After every event, each open command looks whether what its step waits for has happened. If a command can still take
+//! effect after its deadline, its error says so. What the tab does on its own, such as a
 //! restart, takes the same steps, but has no caller.
 
 use super::calls::{self, CallStep};
@@ -15,7 +15,7 @@ use crate::{ApiError, Code};
 /// How many commands of callers can be open at once.
 const OPEN_MAX: usize = 1_024;
 /// How long a start may take, or anything else that waits only for the browser, in milliseconds.
-const DEADLINE_MS: u32 = 120_000;
+pub(super) const DEADLINE_MS: u32 = 120_000;
 
 /// A tab, and the number that it has given to its call.
 pub(super) type CallId = (TabId, u64);

@@ -166,6 +166,18 @@ impl Tab {
             return;
         }
         let lock = self.lock_of(node);
+        // A device that is cut off from its room sees no locks, and takes all nodes for ended.
+        if let Some(last) = self
+            .ends
+            .nodes
+            .get_mut(&node)
+            .and_then(|hosts| hosts.epochs.back_mut())
+            && (self.kind, lock) == (Kind::Room, HostLock::Held)
+            && last.number == epoch
+            && !last.is_explained
+        {
+            last.ending = None;
+        }
         if self.running_epoch(node) == Some(epoch) {
             return self.set_lock(node, HostLock::Held);
         }
@@ -265,10 +277,14 @@ impl Tab {
             return;
         }
         self.ends.answered = query;
-        let locks = match locks {
-            Ok(locks) => locks,
-            Err(error) => return self.act(Action::Notice(Cause::Error(error.code), error.message)),
-        };
+        match locks {
+            Ok(locks) => self.follow_locks(query, locks),
+            Err(error) => self.act(Action::Notice(Cause::Error(error.code), error.message)),
+        }
+        self.revive(revival::Input::LocksQueried);
+    }
+
+    fn follow_locks(&mut self, query: u64, locks: Locks) {
         let mut nodes = locks.taken.clone();
         nodes.extend(locks.hosted.iter().chain(self.ends.nodes.keys()));
         nodes.retain(|node| self.follows(*node));
@@ -299,7 +315,6 @@ impl Tab {
             1..=QUICK_QUERIES => _ = self.query_locks(),
             _ => self.set_timer(Timer::Locks, SLOW_QUERY_MS),
         }
-        self.revive(revival::Input::LocksQueried);
     }
 
     /// A worker that has failed to start says nothing about the one that runs the node.

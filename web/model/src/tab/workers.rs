@@ -356,7 +356,7 @@ impl Tab {
         true
     }
 
-    /// Terminates all workers, and starts no more. The other tabs notice that like the end of this tab.
+    /// Terminates all workers, and starts no more. The other tabs notice that only by the locks.
     pub(super) fn close(&mut self) {
         self.is_closed = true;
         self.end_spares();

@@ -4,6 +4,7 @@
 //! `TAB_SEEDS=10000` sets the number of random runs, and `TAB_SEED=17` repeats one. A run that fails prints its steps.
 
 mod locks;
+mod other_kinds;
 mod rules;
 mod scenarios;
 mod workers;

@@ -92,6 +92,17 @@ fn a_move_ends_a_pause_and_the_list_has_the_move() {
 }
 
 #[test]
+fn a_pause_without_an_end_replaces_a_short_one() {
+    play(Revive::Manual, |world| {
+        for (page, ms) in [(A, Some(2_000.0)), (B, None)] {
+            world.ask(page, call(2, NodeCall::Pause { ms })).unwrap();
+        }
+        world.settle();
+        assert!(world.workers[&world.host_of(2).unwrap()].is_paused);
+    });
+}
+
+#[test]
 fn of_two_starts_at_once_one_wins() {
     play(Revive::Manual, |world| {
         world.ask(A, Command::Stop(2)).unwrap();

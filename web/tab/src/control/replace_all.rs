@@ -20,7 +20,7 @@ use model::tab::{Command, Event, Finding};
 use model::{ApiError, Code, Continued, State};
 use storage::registry::{self, ClusterRecord, RegistryError};
 
-/// How long to wait for the old nodes to end, and how often to look, in milliseconds. Those of a frozen tab don't end.
+/// How long to wait for the old nodes to end, in milliseconds. Those of a frozen tab don't end.
 const ENDING_MS: u32 = 3_000;
 
 impl Control {

@@ -123,6 +123,7 @@ impl Revival {
         let mut outputs = Vec::new();
         match input {
             Input::Changed => {
+                self.dead_since.retain(|id, _| !tab.cluster.is_running(*id));
                 outputs.extend(self.campaign(tab));
                 self.update_spares(tab, false, &mut outputs);
             }

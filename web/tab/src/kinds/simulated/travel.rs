@@ -22,7 +22,7 @@ pub fn on_jump(control: &'static Control, data: &Data, jump: Jump) {
         return;
     };
     clock::set_cluster_ms(time.unix_ms(jump.ms));
-    // Calls go on if this moment comes after them in the same run. At its beginning, a run may be a new one.
+    // Reads and writes go on if this moment comes after them in the same run. At its beginning, a run may be a new one.
     let goes_back = jump.keeps_ms >= jump.ms;
     let is_same_run = jump.ms > 0.0 && goes_back;
     if !is_same_run || !connection.requests.were_all_made_by(time.unix_ms(jump.ms)) {
