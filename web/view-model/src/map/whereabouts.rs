@@ -4,7 +4,7 @@ use crate::map::frames::Home;
 use crate::text::node_names::nodes;
 use model::State;
 use model::protocol::names::PLACE;
-use model::{FaultyLink, Status};
+use model::{Code, FaultyLink, Status};
 
 /// What this tab is and what closing it will do, if it hosts some of the nodes, but not all. With `revives`, pages restart crashed nodes.
 pub fn own_tab(status: &Status, links: &[FaultyLink], revives: bool) -> Option<String> {
@@ -24,10 +24,15 @@ pub fn own_tab(status: &Status, links: &[FaultyLink], revives: bool) -> Option<S
     let quorum = status.newest_quorum();
     let all = status.ids(|node| node.state == State::Running);
     let left = status.ids(|node| node.state == State::Running && !node.here);
+    let storing = status.ids(|node| {
+        let is_stuck = node.problem_code == Some(Code::StorageStuck);
+        left.contains(&node.id) && !is_stuck && node.disk_fault.kind().is_none()
+    });
     let then = match (quorum.is_majority(&left), own.contains(&status.leader)) {
         _ if !quorum.is_majority(&all) => "there is still no majority",
         _ if revives => "another tab restarts its nodes",
         (false, _) => "no majority is left until more nodes run",
+        _ if !quorum.is_majority(&storing) => "the others go on only if their disks work",
         _ if links.iter().any(|link| link.fault.is_cut()) => {
             "the others go on only if a majority is connected"
         }
@@ -95,6 +100,18 @@ mod tests {
         let saved = |tab| words(State::Running, &home(true, tab), true);
         assert_eq!(saved("A"), "tab A");
         assert_eq!(saved(""), "a tab");
+    }
+
+    #[test]
+    fn a_node_with_a_hanging_disk_does_not_keep_the_cluster_going() {
+        let mut status = crate::history::tests::led(1, 2);
+        for node in &mut status.nodes {
+            node.here = node.id == 2;
+        }
+        let promise = |status: &Status| own_tab(status, &[], false).unwrap();
+        assert!(promise(&status).ends_with("the others go on."));
+        status.nodes[2].problem_code = Some(Code::StorageStuck);
+        assert!(promise(&status).ends_with("only if their disks work."));
     }
 
     #[test]

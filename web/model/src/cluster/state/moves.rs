@@ -112,6 +112,7 @@ mod tests {
         assert!(sentence.contains("Crash the node"), "{sentence}");
         real.on_ended(2, None);
         assert_eq!(real.obstacle_to_move(2), None);
+        assert_eq!(real.node(2).problem_code, None);
     }
 
     #[test]

@@ -35,6 +35,10 @@ impl ClusterState {
         if let Some(tab) = self.tab_of(id).filter(|_| runs && report.is_some()) {
             node.tab = tab_name(tab).to_owned();
         }
+        // A write that hung has ended with its worker.
+        if !runs && node.problem_code == Some(Code::StorageStuck) {
+            (node.problem_code, node.problem) = (None, String::new());
+        }
         node.member = self.members().contains(&id);
         if self.record.removed.contains(&id) {
             node.removed = true;
