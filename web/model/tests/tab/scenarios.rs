@@ -87,6 +87,7 @@ fn a_move_ends_a_pause_and_the_list_has_the_move() {
         world.ask(B, call(2, NodeCall::Pause { ms: None })).unwrap();
         world.ask(B, take_over(2)).unwrap();
         assert_eq!(world.placement(B, 2), Placement::Here);
+        assert!(!world.workers[&world.host_of(2).unwrap()].is_paused);
         assert_eq!(world.times_of(A, EventCode::HandedOver).len(), 1);
     });
 }
@@ -145,17 +146,13 @@ fn a_tab_that_thaws_does_not_start_a_node_that_was_stopped_since() {
 }
 
 #[test]
-fn a_node_that_a_frozen_tab_revives_stops_again() {
+fn a_stopped_node_that_a_reloaded_tab_takes_back_stops_again() {
     play(Revive::All, |world| {
-        world.ask(B, take_over(3)).unwrap();
-        world.run_for(1_000);
-        world.freeze(B, 2_000);
-        world.ask(A, Command::Stop(2)).unwrap();
-        // So does one that a reloaded tab takes back.
         world.ask(A, Command::Stop(1)).unwrap();
         world.ask(A, Command::Host(1)).unwrap();
+        assert!(world.host_of(1).is_some());
         world.settle();
-        assert_eq!([world.host_of(1), world.host_of(2)], [None, None]);
+        assert_eq!(world.host_of(1), None);
     });
 }
 

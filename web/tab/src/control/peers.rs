@@ -242,12 +242,14 @@ impl Peers {
         }
     }
 
-    /// Waits until the state agrees with the browser's locks. A failure becomes a notice.
+    /// Waits until the state agrees with the browser's locks. The browser's error becomes a notice.
+    /// If the command times out or the loop is too busy, the state stays as it was.
     pub async fn query_locks(&self) {
         _ = self.tab.ask(Command::QueryLocks).await;
     }
 
-    /// Waits until the state has the current cluster record. A failure becomes a notice.
+    /// Waits until the state has the current cluster record. The browser's error becomes a notice.
+    /// If the command times out or the loop is too busy, the state stays as it was.
     pub async fn read_record(&self) {
         _ = self.tab.ask(Command::ReadRecord).await;
     }
