@@ -38,7 +38,7 @@ const MAY_IMPORT_LIVE_STATE: [&str; 6] = [
     "data::write",
     // These choose the moment, and so see all moments.
     "cluster::diagram",
-    "cluster::timeline",
+    "cluster::time_bar",
     // It reads a node's database.
     "cluster::inside",
     // They are about this tab, and aren't recorded.

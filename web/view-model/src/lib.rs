@@ -42,6 +42,6 @@ pub mod story;
 pub mod summary;
 pub mod term_colours;
 pub mod text;
-pub mod timeline;
+pub mod time_bar;
 pub mod welcome;
 pub mod write_result;

@@ -33,7 +33,7 @@ pub const SHORTCUTS: [(&str, &str, Target); 13] = [
         "the diagram of messages",
         Target::Lab("#diagram-cursor"),
     ),
-    ("T", "the bar for time", Target::Lab("#timeline-slider")),
+    ("T", "the bar for time", Target::Lab("#time-slider")),
     ("X", "the guide", Target::Lab(".guide .main")),
     (
         "G",

@@ -36,7 +36,7 @@ impl Introduction {
     pub fn text(self) -> String {
         let (real, home) = match (self.place, self.nodes) {
             (Place::Recording, _) => {
-                return "Raft keeps copies of a key-value store on several nodes. The timeline below moves through what these nodes did.".to_owned();
+                return "Raft keeps copies of a key-value store on several nodes. The time bar below moves through what these nodes did.".to_owned();
             }
             (Place::Browser, 1) => ("real ", "It runs in a Web Worker, with its own database."),
             (Place::Browser, _) => (

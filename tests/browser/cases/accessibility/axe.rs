@@ -77,7 +77,7 @@ pub async fn axe_finds_nothing_elsewhere(case: &Case) -> Result<()> {
     outcome(&tab).await?;
     looks += look(&tab, "a guide has ended").await?;
 
-    tab.press_at("timeline-slider", 0.5).await?;
+    tab.press_at("time-slider", 0.5).await?;
     tab.shows_past(true).await?;
     looks += look(&tab, "the past").await?;
     tab.press("live").await?;

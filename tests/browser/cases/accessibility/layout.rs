@@ -28,9 +28,9 @@ pub async fn fit_for_fingers(case: &Case) -> Result<()> {
         tab.put("k", "1").await?;
         swipe_up_from_the_time_bar(&tab).await?;
         ensure!(!tab.is_enabled("live").await?, "a swipe went to the past");
-        tab.touch(&[("timeline-slider", 0.9), ("timeline-slider", 0.5)])
+        tab.touch(&[("time-slider", 0.9), ("time-slider", 0.5)])
             .await?;
-        tab.until("the('time').matches('.back') && the('timeline-slider').offsetWidth > 75")
+        tab.until("the('time').matches('.back') && the('time-slider').offsetWidth > 75")
             .await?;
         for pane in [
             "show-diagram",
@@ -55,7 +55,7 @@ pub async fn fit_for_fingers(case: &Case) -> Result<()> {
 
 /// Browsers report the beginning of the move before they take it over.
 async fn swipe_up_from_the_time_bar(tab: &Tab) -> Result<()> {
-    let swipe = "const bar = document.querySelector('[data-testid=timeline-slider]');
+    let swipe = "const bar = document.querySelector('[data-testid=time-slider]');
         const { x, y } = bar.getBoundingClientRect();
         for (const [type, by] of [['pointerdown', 0], ['pointermove', 2], ['pointercancel', 3]]) {
             const place = { clientX: x + 100 + by, clientY: y + 20 - 5 * by };

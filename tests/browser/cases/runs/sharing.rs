@@ -4,7 +4,7 @@ use crate::header::Header;
 use tabraft_browser_tests::browser::Browser;
 use tabraft_browser_tests::prelude::*;
 
-/// Longer than one large step of the timeline's slider when it shows two minutes.
+/// Longer than one large step of the time bar's slider when it shows two minutes.
 const LEADS: Duration = Duration::from_millis(2_500);
 
 /// Calls the function with the given name, and returns its file as base64.
@@ -44,7 +44,7 @@ async fn export(tab: &Tab, call: &str) -> Result<String> {
 }
 
 /// A crash is recorded and saved, and the file is opened with the button on another cluster's page. The
-/// sentence, the map, the cards, the keys, the logs, the timeline and the events are those of the run.
+/// sentence, the map, the cards, the keys, the logs, the time bar and the events are those of the run.
 /// Nothing can be changed while the run is shown, and the live cluster continues. Each wrong file is refused
 /// with its own error and changes nothing.
 pub async fn saved_run(case: &Case) -> Result<()> {
@@ -54,7 +54,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     let leader = old.healthy(3).await?;
     let term = old.status().await?.term;
     old.shows_leader_in(leader, term).await?;
-    // The node must lead for longer than one large step of the timeline's slider.
+    // The node must lead for longer than one large step of the time bar's slider.
     let began = Instant::now();
     let mut n = 0;
     while n < 20 || began.elapsed() < LEADS {
@@ -112,7 +112,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
         .await?;
 
     // Go to the new leader, to the crash, to a moment before it, and to the end.
-    tab.focus("timeline-slider").await?;
+    tab.focus("time-slider").await?;
     tab.type_keys(&Key::PageDown.value().to_string().repeat(2))
         .await?;
     tab.type_keys(&Key::Left.value().to_string().repeat(2))

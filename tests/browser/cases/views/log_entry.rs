@@ -182,7 +182,7 @@ async fn forgotten(tab: &Tab, index: u64) -> Result<()> {
 
 /// While the past is shown, the page asks no node. It asks when the present is shown again.
 async fn of_the_past(tab: &Tab) -> Result<()> {
-    tab.focus("timeline-slider").await?;
+    tab.focus("time-slider").await?;
     for key in [Key::PageDown, Key::PageDown] {
         tab.press_key(key).await?;
     }

@@ -71,7 +71,7 @@ pub async fn logs_scroll(case: &Case) -> Result<()> {
     stays_at(&tab, around_100).await?;
 
     // The view also stays there in the past, when nothing there was folded.
-    tab.focus("timeline-slider").await?;
+    tab.focus("time-slider").await?;
     tab.press_key(Key::Home).await?;
     until(&tab, "the first moment", |it| {
         it.rows.iter().all(|row| row[1] == 0)

@@ -20,7 +20,7 @@ pub mod page_states;
 pub mod replica_differences;
 pub mod results;
 pub mod same_moment;
-pub mod timeline;
+pub mod time_bar;
 pub mod write_outcomes;
 
 use tabraft_browser_tests::entry;
@@ -29,7 +29,7 @@ use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, NONE};
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, same_moment::panels_agree).quick(),
     entry!(CHROMIUM, monkey::monkey).seeded(monkey::seeds),
-    entry!(CHROMIUM of ALL, timeline::look_back),
+    entry!(CHROMIUM of ALL, time_bar::look_back),
     entry!(CHROMIUM of ALL, log_entry::entry_of_the_log),
     entry!(CHROMIUM of ALL, replica_differences::replicas_differ),
     entry!(CHROMIUM of BOTH, logs::logs_scroll),
@@ -144,7 +144,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, node_menu::submenus_replace_the_list).quick(),
     entry!(CHROMIUM, node_menu::lessons_lead_through_submenus),
     entry!(CHROMIUM, network_split::walls),
-    entry!(CHROMIUM of BOTH, timeline::look_back_at_keys),
+    entry!(CHROMIUM of BOTH, time_bar::look_back_at_keys),
     entry!(CHROMIUM, page_states::page_states),
     entry!(CHROMIUM, page_states::advice_ends_with_its_cause),
     entry!(CHROMIUM, page_states::every_view),

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::state::AppState;
 use crate::app::openers::DiagramSwitch;
 use crate::cluster::logs::entry::Entry;
-use crate::cluster::timeline::verdict::Findings;
+use crate::cluster::time_bar::verdict::Findings;
 use crate::data::keys::recent::{KeyList, RecentKeys};
 use crate::data::write::Write;
 use crate::data::write::counter::Counter;

@@ -20,7 +20,7 @@ use crate::app::clusters::Clusters;
 use crate::app::node_view::NodeView;
 use crate::cluster::controls::windows::WindowBar;
 use crate::cluster::notices::Notices;
-use crate::cluster::timeline::run_bar::RunBar;
+use crate::cluster::time_bar::run_bar::RunBar;
 use crate::lessons::guide::pointer;
 use crate::lessons::learn::{Learn, LearnButton};
 use crate::lessons::puzzle::PuzzleBar;

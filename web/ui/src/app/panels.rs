@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::state::AppState;
-use crate::cluster::timeline::View;
+use crate::cluster::time_bar::View;
 use crate::data::write::counter::Counter;
 use crate::data::write::judge::History;
 use crate::experiments::measure::{Measure, Measuring};

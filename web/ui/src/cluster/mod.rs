@@ -2,7 +2,7 @@
 //!
 //! - [`map`], [`logs`], [`diagram`] and [`nodes`] draw the moment that is shown, with more [`details`] on request.
 //! - [`inside`] draws the memory and the disk of one node.
-//! - [`timeline`] is the bar that chooses the moment.
+//! - [`time_bar`] is the bar that chooses the moment.
 //! - [`controls`] are the buttons that act on nodes and links. They tell the views nothing.
 //! - [`notices`] are the messages above the page.
 
@@ -14,4 +14,4 @@ pub mod logs;
 pub mod map;
 pub mod nodes;
 pub mod notices;
-pub mod timeline;
+pub mod time_bar;

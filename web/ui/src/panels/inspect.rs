@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::cluster::controls::Controls;
 use crate::cluster::controls::link_list::LinkList;
 use crate::cluster::nodes::Nodes;
-use crate::cluster::timeline::events::Events;
+use crate::cluster::time_bar::events::Events;
 use crate::data::keys::{Keys, OtherAddress};
 use crate::panels::frame::PanelFrame;
 use crate::state::live::Client;

@@ -11,8 +11,8 @@ use crate::history::tests::led;
 use crate::keys::past_remark::words;
 use crate::replay::tests::Script;
 use crate::text::time::seconds;
-use crate::timeline::axis::{Span, Zoom};
-use crate::timeline::picture::{self, Picture};
+use crate::time_bar::axis::{Span, Zoom};
+use crate::time_bar::picture::{self, Picture};
 use model::LinkFault;
 use model::recording::command::Command;
 

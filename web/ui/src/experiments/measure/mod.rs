@@ -12,7 +12,7 @@ use leptos::prelude::*;
 use self::form::Form;
 use self::results::Results;
 use crate::cluster::controls::Controls;
-use crate::cluster::timeline::{Timeline, View};
+use crate::cluster::time_bar::{Timeline, View};
 use crate::experiments::load::Load;
 use crate::experiments::load::speed::Speed;
 use crate::panels::frame::PanelFrame;
@@ -29,7 +29,7 @@ use model::experiments::set_up::SetUp;
 use tab::measure::Progress;
 use view_model::measure::{repairs, words};
 use view_model::navigation::panel::Panel;
-use view_model::timeline::dots::Dots;
+use view_model::time_bar::dots::Dots;
 
 /// Drawing takes time from the writes that are measured.
 const DRAW_EVERY: Duration = Duration::from_millis(500);

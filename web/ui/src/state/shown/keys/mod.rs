@@ -2,7 +2,7 @@
 //! themselves. Only the beginning of each value is read, because a row shows no more.
 //!
 //! This follows the chosen node with at most two requests per second, one at a time, and fewer
-//! while the cluster is busy. The timeline keeps what was read. To compare nodes, it looks at
+//! while the cluster is busy. The recording keeps what was read. To compare nodes, it looks at
 //! their statuses at the same pace. Equal digests mean equal data. Only a node with another
 //! digest is asked for its rows: once for each state that it reaches, and only while the table is
 //! visible and shows the present.

@@ -13,12 +13,12 @@ async fn terms(tab: &Tab, node: u64) -> Result<Vec<u64>> {
 
 /// The slider's text for screen readers.
 async fn value(tab: &Tab) -> Result<String> {
-    tab.property("timeline-slider", "ariaValueText").await
+    tab.property("time-slider", "ariaValueText").await
 }
 
 /// Presses a key on the slider.
 async fn key(tab: &Tab, key: Key) -> Result<()> {
-    tab.focus("timeline-slider").await?;
+    tab.focus("time-slider").await?;
     let driver = tab.browser.driver_at(&tab.window).await?;
     driver.active_element().await?.send_keys("" + key).await?;
     Ok(())
@@ -134,7 +134,7 @@ pub async fn look_back(case: &Case) -> Result<()> {
     // Use the pointer to go to the time when the first leader led.
     let click = "const band = document.querySelector(`[data-testid=time] .leads[title$='term ${args}']`);\
                  const it = band.getBoundingClientRect();\
-                 const slider = document.querySelector('[data-testid=timeline-slider]');\
+                 const slider = document.querySelector('[data-testid=time-slider]');\
                  const at = { clientX: it.left + it.width / 2, clientY: it.top + 4, pointerId: 1, button: 0, bubbles: true };\
                  slider.dispatchEvent(new PointerEvent('pointerdown', at));\
                  slider.dispatchEvent(new PointerEvent('pointerup', at))";
@@ -145,7 +145,7 @@ pub async fn look_back(case: &Case) -> Result<()> {
     tab.shows_leader_in(now, next).await?;
 
     if tab.browser.kind == Kind::Chromium {
-        tab.touch(&[("timeline-slider", 0.9)]).await?;
+        tab.touch(&[("time-slider", 0.9)]).await?;
         tab.shows_past(true).await?;
         tab.press("live").await?;
     }
@@ -283,7 +283,7 @@ const OPEN: &str =
 /// Steps from the displayed moment to the present. Returns each different state of the table of keys.
 async fn scrub_through(tab: &Tab) -> Result<Vec<(BTreeMap<String, String>, String)>> {
     let mut seen = vec![keys(tab).await?];
-    tab.focus("timeline-slider").await?;
+    tab.focus("time-slider").await?;
     for _ in 0..400 {
         if !tab.is_enabled("live").await? {
             return Ok(seen);

@@ -4,10 +4,10 @@ use leptos::prelude::*;
 
 use crate::widgets::time::time_of_day;
 use view_model::text::figures::{duration_in_short, grouped};
-use view_model::timeline::charts::view_box;
-use view_model::timeline::dots::{self, Dots};
-use view_model::timeline::faults::{Band, label_lines};
-use view_model::timeline::picture::Picture;
+use view_model::time_bar::charts::view_box;
+use view_model::time_bar::dots::{self, Dots};
+use view_model::time_bar::faults::{Band, label_lines};
+use view_model::time_bar::picture::Picture;
 
 /// Beyond this position, in percent of the width, a time on the axis wouldn't fit.
 const RIM: f64 = 95.0;

@@ -28,10 +28,10 @@ use crate::widgets::signal::set_if_changed;
 use crate::widgets::time::time_of_day;
 use crate::widgets::visibility::in_sight;
 use browser::clock;
-use view_model::timeline::axis::Zoom;
-use view_model::timeline::dots::Dots;
-use view_model::timeline::faults;
-use view_model::timeline::picture::Picture;
+use view_model::time_bar::axis::Zoom;
+use view_model::time_bar::dots::Dots;
+use view_model::time_bar::faults;
+use view_model::time_bar::picture::Picture;
 
 /// Minimum time between two redraws, unless a person does something.
 const DRAW_EVERY: Duration = Duration::from_millis(500);

@@ -12,7 +12,7 @@ use model::label;
 use model::protocol::simulated::ToSimulation;
 use view_model::diagram::Filter;
 use view_model::navigation::replays::ReplayInput;
-use view_model::timeline::picture::Picture;
+use view_model::time_bar::picture::Picture;
 
 /// The speeds of a simulated cluster relative to real time, and those of everything else.
 const SIMULATED_SPEEDS: &[&str] = &["0.001", "0.01", "0.05", "0.1", "0.2", "1", "10"];

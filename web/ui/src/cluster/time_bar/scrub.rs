@@ -13,10 +13,10 @@ use browser::clock;
 use view_model::history::marks::MarkKind;
 use view_model::summary::Summary;
 use view_model::text::figures;
-use view_model::timeline::picture::{self, Picture};
+use view_model::time_bar::picture::{self, Picture};
 
 /// The id of the slider, to focus it.
-pub const SLIDER: &str = "timeline-slider";
+pub const SLIDER: &str = "time-slider";
 /// How far a finger may move without dragging.
 const TREMBLE_PX: i32 = 8;
 

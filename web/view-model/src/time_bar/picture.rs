@@ -1,4 +1,4 @@
-//! Everything that the timeline shows of a span, calculated in one go.
+//! Everything that the time bar shows of a span, calculated in one go.
 
 use super::axis::{Span, Zoom};
 use super::bands::{self, Row};

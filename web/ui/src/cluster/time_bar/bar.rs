@@ -21,7 +21,7 @@ use view_model::summary::Summary;
 use view_model::term_colours::TermColours;
 use view_model::text::figures;
 use view_model::text::node_names::name;
-use view_model::timeline::bands::{Band, Phase};
+use view_model::time_bar::bands::{Band, Phase};
 
 /// In percent of the bar. Where more than two crosses would meet, each becomes a tick.
 const CROSS_WIDTH: f64 = 2.5;

@@ -1,4 +1,4 @@
-//! The timeline: [`axis`], [`bands`] and [`charts`] say what is drawn where, and [`picture`]
+//! The time bar: [`axis`], [`bands`] and [`charts`] say what is drawn where, and [`picture`]
 //! combines them.
 
 pub mod axis;
