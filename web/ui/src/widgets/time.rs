@@ -5,6 +5,7 @@ use std::cell::Cell;
 use js_sys::Date;
 use wasm_bindgen::JsValue;
 
+use view_model::results::conditions::time_zone;
 use view_model::text::time::Times;
 
 thread_local! {
@@ -39,6 +40,14 @@ pub fn time_of_day(at_ms: f64) -> String {
         at.get_minutes(),
         at.get_seconds()
     )
+}
+
+/// The date in the user's time zone, and that zone: "2026-07-14, UTC+02:00". It goes with [`time_of_day`] in what users pass on.
+pub fn date_and_zone(at_ms: f64) -> String {
+    let minutes_behind = Date::new(&JsValue::from_f64(at_ms)).get_timezone_offset();
+    let all = exact(at_ms);
+    let date = all.split(' ').next().unwrap_or_default();
+    format!("{date}, {}", time_zone(-minutes_behind as i32))
 }
 
 /// Date and time in the user's time zone: "2026-07-14 09:33:10".

@@ -2,12 +2,10 @@
 
 use std::fmt::Write;
 
+use super::conditions::describe_settings;
 use super::row::Row;
 use super::words::{RowText, changed_settings};
-use crate::settings::labels;
-use crate::text::figures::grouped;
 use crate::text::time::FormatTime;
-use model::Change;
 use model::settings::Settings;
 
 /// `rows` are oldest first. The settings come before the first row, and again wherever they have changed.
@@ -19,7 +17,11 @@ pub fn markdown(rows: &[Row], time: FormatTime) -> String {
             last_settings.is_none_or(|last| !changed_settings(last, settings).is_empty())
         };
         if let Some(settings) = row.settings.as_deref().filter(is_new) {
-            _ = write!(text, "\nSettings: {}.\n\n", escaped(&describe(settings)));
+            _ = write!(
+                text,
+                "\nSettings: {}.\n\n",
+                escaped(&describe_settings(settings))
+            );
             last_settings = Some(settings);
         } else if position == 0 {
             text.push('\n');
@@ -36,25 +38,6 @@ pub fn markdown(rows: &[Row], time: FormatTime) -> String {
         _ = writeln!(text, "{}", line.trim_end());
     }
     text
-}
-
-/// The closest preset, the election timeout, and what differs from that preset.
-fn describe(settings: &Settings) -> String {
-    let preset = settings.closest_behaviour();
-    let to_preset = settings.change_to_defaults();
-    let usual = settings
-        .changed(&to_preset)
-        .unwrap_or_else(|_| settings.clone());
-    let to_preset = usual.change_to_behaviour(preset);
-    let same_tick = Change::to(settings).only(|name| name == "tick_ms");
-    let usual = usual.changed(&to_preset.then(same_tick)).unwrap_or(usual);
-    let mut parts = vec![
-        format!("preset “{}”", preset.label()),
-        format!("election timeout: {} ms", grouped(settings.timeout_ms())),
-    ];
-    let differing = changed_settings(&usual, settings).into_iter();
-    parts.extend(differing.map(|setting| labels::phrase(setting, settings)));
-    parts.join(", ")
 }
 
 /// Text in which no character has a meaning for Markdown or HTML.

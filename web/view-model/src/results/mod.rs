@@ -8,6 +8,7 @@
 //! Both can arrive late. So [`Results::update`] takes back everything since the earliest change, and reads both sources again
 //! from there, in the order of time. [`words`] turns a [`Row`] into sentences, and [`markdown`] the whole list into text.
 
+pub mod conditions;
 mod disks;
 mod election;
 pub mod links;
