@@ -18,6 +18,7 @@ const TAB_PROTOCOLS: &[(u32, u32)] = &[
     (19, 0xe0c73a8d),
     (20, 0xc8e726f7),
     (21, 0xe003de0a),
+    (22, 0xfc8ea82f),
 ];
 const BUILDS: &[(u32, u32)] = &[(18, 0x011ad504), (19, 0xe194301b)];
 

@@ -182,7 +182,7 @@ pub struct TabEnvelope {
 }
 
 /// The version of the messages between tabs. `tests/core/protocol.rs` fails if they change and this doesn't.
-pub const TAB_PROTOCOL: u32 = 21;
+pub const TAB_PROTOCOL: u32 = 22;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {
@@ -250,7 +250,8 @@ pub enum TabMessage {
     Ledger(Ledger),
     /// All data of this node was deleted.
     Wiped { node: u64, at_ms: f64 },
-    /// To the tab that runs this epoch of `node`, or any epoch if there is none. It must answer within `timeout_ms`.
+    /// To the tab that runs this epoch of `node`. It must answer within `timeout_ms`. Without an epoch, a tab first sends an
+    /// [`Offer`](Self::Offer), except for a hand-over.
     Call {
         id: u64,
         node: u64,
@@ -260,6 +261,10 @@ pub enum TabMessage {
     },
     /// To tab `to`: the result of its call. That tab sends it itself to withdraw the call.
     Result { to: TabId, id: u64, result: Reply },
+    /// To tab `to`: the sender has a worker for which that tab's call may be meant.
+    Offer { to: TabId, id: u64 },
+    /// This tab, and no other, should carry out the sender's call.
+    Accept { tab: TabId, id: u64 },
 }
 
 /// How and when an epoch of a node has ended. The time is in Unix milliseconds.

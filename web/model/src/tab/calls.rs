@@ -1,13 +1,17 @@
 //! The steps that take a call to a node's host, and carry it out there.
 //!
 //! The caller's tab sends the call to all tabs, with the epoch that it is meant for. The tab that runs this epoch takes the
-//! same steps as for a call of its own page, and sends the result back. So such a call can't hit a later worker of the node. A call
-//! names no epoch if it is a hand-over, if the node is simulated, or if the node's worker hasn't reported yet.
+//! same steps as for a call of its own page, and sends the result back. So such a call can't hit a later worker of the node.
+//!
+//! If the caller hasn't heard the worker's epoch, several tabs could each take the call to be meant for their own worker. So
+//! they only offer to carry it out, and the caller accepts the first offer. A hand-over needs no offer, because it is meant for
+//! whichever worker has the node.
 
 use super::commands::{CallId, Caller, DEADLINE_MS, OK, Open, Progress, Step};
 use super::starts::Reason;
 use super::{Action, Kind, Placement, Tab, Timer};
 use crate::protocol::messages::{NodeCall, Reply, TabMessage, WorkerCall};
+use crate::protocol::names::TabId;
 use crate::recording::event::Occurrence;
 use crate::recording::point::Ending;
 use crate::worker::host::HANDOVER;
@@ -50,13 +54,23 @@ pub(super) enum CallStep {
     /// Finds out which tab has the node, with the help of a query once that is needed.
     FindHost { query: Option<u64> },
     /// Another tab has called. Waits until it is clear whether this tab's worker runs the epoch, or any if there is none.
-    Claim { epoch: Option<u64> },
+    Claim { epoch: Option<u64>, offer: Offer },
     /// Waits for the reply of this tab's worker, or for a read of the disk.
     Here,
-    /// Waits for another tab's reply. The call was sent when the tab's counter had this value.
-    Elsewhere { sent: u64, epoch: Option<u64> },
+    /// Waits for another tab's reply. The call was sent when the tab's counter had this value. It has an
+    /// addressee if it names an epoch, or once an offer is accepted.
+    Elsewhere { sent: u64, has_addressee: bool },
     /// The node has ended. Waits for its locks, so that the caller can start it again or wipe its disk at once.
     Release { query: u64 },
+}
+
+/// How far this tab is in getting the caller's consent to carry out a call.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Offer {
+    Unsent,
+    Sent,
+    /// The caller has accepted it, or the call needs no offer.
+    Accepted,
 }
 
 impl Request {
@@ -154,8 +168,33 @@ impl Tab {
         if self.workers.contains_key(&node) {
             // Reply a little early. Otherwise the other tab would think that this one is frozen.
             let timeout_ms = timeout_ms - timeout_ms / 10;
-            let step = Step::Call(self.request(call, None), CallStep::Claim { epoch });
+            let offer = if epoch.is_some() || call == NodeCall::HandOver {
+                Offer::Accepted
+            } else {
+                Offer::Unsent
+            };
+            let step = Step::Call(self.request(call, None), CallStep::Claim { epoch, offer });
             self.open_for(Caller::OtherTab(id), node, step, timeout_ms);
+        }
+    }
+
+    /// Another tab offers to carry out this tab's call with this number.
+    pub(super) fn on_offer(&mut self, tab: TabId, id: u64) {
+        if let Some(open) = self.open.get_mut(&id)
+            && let Step::Call(_, CallStep::Elsewhere { has_addressee, .. }) = &mut open.step
+            && !std::mem::replace(has_addressee, true)
+        {
+            self.act(Action::Send(TabMessage::Accept { tab, id }));
+        }
+    }
+
+    /// The caller has accepted this tab's offer.
+    pub(super) fn on_accepted(&mut self, id: CallId) {
+        let caller = Some(Caller::OtherTab(id));
+        for open in self.open.values_mut().filter(|open| open.caller == caller) {
+            if let Step::Call(_, CallStep::Claim { offer, .. }) = &mut open.step {
+                *offer = Offer::Accepted;
+            }
         }
     }
 
@@ -191,14 +230,18 @@ impl Tab {
             }
             (CallStep::Mark, Some(error)) => Progress::Done(error),
             (CallStep::FindHost { query }, _) => self.find_host(open, request, query),
-            (CallStep::Claim { epoch }, None) => self.claim(open, request, epoch),
+            (CallStep::Claim { epoch, .. }, None) => self.claim(open, request, epoch),
             (CallStep::Claim { .. }, Some(_)) => self.leave_unanswered(open),
             (CallStep::Here | CallStep::Elsewhere { .. }, Some(reply)) => {
                 self.conclude(open, request, reply)
             }
-            (CallStep::Elsewhere { sent, epoch }, None) => {
-                self.await_other_host(open, request, sent, epoch)
-            }
+            (
+                CallStep::Elsewhere {
+                    sent,
+                    has_addressee,
+                },
+                None,
+            ) => self.await_other_host(open, request, sent, has_addressee),
             (CallStep::Release { query }, _) => {
                 let is_held = !self.is_answered(query) || self.is_changing_hands(open.node);
                 if is_held && !self.has_waited(open, RELEASE_MS) {
@@ -260,7 +303,7 @@ impl Tab {
                 self.leave_unanswered(open)
             }
             Placement::Here if epoch.is_none() || epoch == self.epoch_of_worker(node) => {
-                self.carry_out(open, request)
+                self.once_accepted(open, request, Self::carry_out)
             }
             // Otherwise two tabs that wait for a node would pass it to each other.
             Placement::AwaitingLock if request.call == NodeCall::HandOver => {
@@ -270,11 +313,32 @@ impl Tab {
                 if epoch.or(self.running_epoch(node)).is_none()
                     && self.has_waited(open, STARTING_MS) =>
             {
-                self.call_starting_worker(open, request)
+                self.once_accepted(open, request, Self::call_starting_worker)
             }
             Placement::Starting | Placement::AwaitingLock => Progress::Wait,
             _ => self.leave_unanswered(open),
         }
+    }
+
+    /// Offers to carry out another tab's call, and does so when that tab has accepted.
+    fn once_accepted(
+        &mut self,
+        open: &mut Open,
+        request: Request,
+        carry_out: fn(&mut Self, &mut Open, Request) -> Progress,
+    ) -> Progress {
+        if let Step::Call(_, CallStep::Claim { offer, .. }) = &mut open.step
+            && *offer != Offer::Accepted
+        {
+            if std::mem::replace(offer, Offer::Sent) == Offer::Unsent
+                && let Some(Caller::OtherTab((to, id))) = &open.caller
+            {
+                let (to, id) = (to.clone(), *id);
+                self.act(Action::Send(TabMessage::Offer { to, id }));
+            }
+            return Progress::Wait;
+        }
+        carry_out(self, open, request)
     }
 
     /// A worker that has lost its lock answers no call, and another one may run the node already.
@@ -315,8 +379,10 @@ impl Tab {
             call: request.call,
             timeout_ms: request.timeout_ms,
         }));
-        let sent = self.next_number();
-        request.next(CallStep::Elsewhere { sent, epoch })
+        request.next(CallStep::Elsewhere {
+            sent: self.next_number(),
+            has_addressee: epoch.is_some(),
+        })
     }
 
     fn await_other_host(
@@ -324,12 +390,12 @@ impl Tab {
         open: &mut Open,
         request: Request,
         sent: u64,
-        epoch: Option<u64>,
+        has_addressee: bool,
     ) -> Progress {
         let node = open.node;
-        // The worker that hadn't reported yet was this tab's own.
         let has_ended = self.has_ended_since(node, sent);
-        if epoch.is_none() && !has_ended && self.placement(node) == Placement::Here {
+        // The worker that hadn't reported yet was this tab's own.
+        if !has_addressee && !has_ended && self.placement(node) == Placement::Here {
             self.withdraw(open);
             return request.next(CallStep::FindHost { query: None });
         }

@@ -74,50 +74,62 @@ pub(super) const OK: Reply = Ok(CommandResult::Nothing);
 impl Tab {
     pub(super) fn on_command(&mut self, number: u64, command: Command) {
         let caller = Caller::Page(number);
-        let (node, first) = match command {
-            Command::Start(node) => (node, self.begin_start(0)),
-            Command::StartIn(node, tab) => (node, self.begin_start_in(node, tab)),
-            Command::Host(node) => (node, StartStep::spawn(Reason::Page, false, false)),
-            Command::TakeOver { node, is_pinned } => (node, self.begin_take_over(node, is_pinned)),
-            Command::Stop(node) => return self.begin_stop(caller, node),
+        match command {
+            Command::Start(node) => {
+                let step = self.begin_start();
+                self.open_start(caller, node, step);
+            }
+            Command::StartIn(node, tab) => {
+                let step = self.begin_start_in(node, tab);
+                self.open_start(caller, node, step);
+            }
+            Command::Host(node) => {
+                self.open_start(caller, node, StartStep::spawn(Reason::Page));
+            }
+            Command::TakeOver { node, is_pinned } => self.begin_take_over(caller, node, is_pinned),
+            Command::Stop(node) => self.begin_stop(caller, node),
             Command::Call {
                 node,
                 call,
                 timeout_ms,
-            } => return self.begin_call(caller, node, call, timeout_ms),
+            } => self.begin_call(caller, node, call, timeout_ms),
             Command::MarkStopped(node, is_stopped) => {
                 if let Some(number) = self.open_for(caller, node, Step::Mark, DEADLINE_MS) {
                     self.mark_stopped(number, node, is_stopped);
                 }
-                return;
             }
-            Command::QueryLocks => (0, Progress::Next(Step::Query(self.query_locks()))),
-            Command::ReadRecord => (0, Progress::Next(Step::Read(self.read_record()))),
+            Command::QueryLocks => {
+                let step = Step::Query(self.query_locks());
+                self.open_for(caller, 0, step, DEADLINE_MS);
+            }
+            Command::ReadRecord => {
+                let step = Step::Read(self.read_record());
+                self.open_for(caller, 0, step, DEADLINE_MS);
+            }
             Command::Unpin(node) => {
                 self.workers
                     .entry(node)
                     .and_modify(|worker| worker.is_pinned = false);
                 self.has_changed = true;
-                (node, Progress::Done(OK))
+                self.answer(caller, node, OK);
             }
             Command::Abandon(node) => {
                 self.end_worker(node, Ending::Unknown, None);
-                (node, Progress::Done(OK))
+                self.answer(caller, node, OK);
             }
             Command::Elect => {
                 self.elect();
-                (0, Progress::Done(OK))
+                self.answer(caller, 0, OK);
             }
             Command::Learn(finding) => {
                 self.learn(finding);
-                (0, Progress::Done(OK))
+                self.answer(caller, 0, OK);
             }
-        };
-        match first {
-            Progress::Next(step) => _ = self.open_for(caller, node, step, DEADLINE_MS),
-            Progress::Done(reply) => self.answer(caller, node, reply),
-            Progress::Wait => unreachable!("a command waits only in a step"),
         }
+    }
+
+    pub(super) fn open_start(&mut self, caller: Caller, node: u64, step: StartStep) {
+        self.open_for(caller, node, Step::Start(step), DEADLINE_MS);
     }
 
     /// Opens a command that has a deadline. Returns its number, unless it was refused.

@@ -214,6 +214,8 @@ impl Tab {
                 call,
                 timeout_ms,
             } => self.on_call((from, id), node, epoch, call, timeout_ms),
+            TabMessage::Offer { to, id } if to == self.id => self.on_offer(from, id),
+            TabMessage::Accept { tab, id } if tab == self.id => self.on_accepted((from, id)),
             TabMessage::Result { to, id, result } => self.on_result((to, id), result),
             // The other messages aren't about the placement of nodes.
             _ => {}

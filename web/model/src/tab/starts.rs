@@ -38,7 +38,7 @@ pub(super) enum Reason {
 pub(super) enum StartStep {
     /// Another tab was asked to start the node, whose last epoch was this one.
     InOtherTab { tab: TabId, epoch: Option<u64> },
-    /// Waits for a query and a read, and decides whether the visitor can start the node.
+    /// Waits for a query, and for a read unless its number is 0. Then it decides whether the visitor can start the node.
     Check { query: u64, read: u64 },
     /// The node has overslept. Waits until its old worker has released its locks.
     Reopen { is_pinned: bool },
@@ -58,12 +58,13 @@ pub(super) enum StartStep {
 }
 
 impl StartStep {
-    pub fn spawn(reason: Reason, is_pinned: bool, waits: bool) -> Progress {
-        next(Self::Spawn {
+    /// Starts a worker that gives up if another one has the node.
+    pub fn spawn(reason: Reason) -> Self {
+        Self::Spawn {
             reason,
-            is_pinned,
-            waits,
-        })
+            is_pinned: false,
+            waits: false,
+        }
     }
 }
 
@@ -79,15 +80,14 @@ impl Open {
 
 /// How a start begins.
 impl Tab {
-    /// The decision waits for the read of the record with this number, if it isn't 0.
-    pub(super) fn begin_start(&mut self, read: u64) -> Progress {
+    pub(super) fn begin_start(&mut self) -> StartStep {
         let query = self.query_locks();
-        next(StartStep::Check { query, read })
+        StartStep::Check { query, read: 0 }
     }
 
-    pub(super) fn begin_start_in(&mut self, node: u64, tab: TabId) -> Progress {
+    pub(super) fn begin_start_in(&mut self, node: u64, tab: TabId) -> StartStep {
         if self.kind != Kind::Tabs || tab == self.id || self.cluster.is_running(node) {
-            return self.begin_start(0);
+            return self.begin_start();
         }
         self.cluster.forget_failure(node);
         self.watch_tab(&tab);
@@ -98,7 +98,7 @@ impl Tab {
         }));
         self.has_changed = true;
         let epoch = self.last_epoch(node).map(|(epoch, _)| epoch);
-        next(StartStep::InOtherTab { tab, epoch })
+        StartStep::InOtherTab { tab, epoch }
     }
 
     /// Another tab asks this one to start a node. If this tab was frozen, the visitor may have decided otherwise since.
@@ -110,13 +110,18 @@ impl Tab {
         }
     }
 
-    pub(super) fn begin_take_over(&mut self, node: u64, is_pinned: bool) -> Progress {
+    pub(super) fn begin_take_over(&mut self, caller: Caller, node: u64, is_pinned: bool) {
         if self.placement(node) == Placement::Here {
-            return Progress::Done(OK);
+            return self.answer(caller, node, OK);
         }
         // It may be waiting for a tab that has refused.
         self.end_worker(node, Ending::Unknown, None);
-        StartStep::spawn(Reason::Visitor, is_pinned, true)
+        let step = StartStep::Spawn {
+            reason: Reason::Visitor,
+            is_pinned,
+            waits: true,
+        };
+        self.open_start(caller, node, step);
     }
 
     pub(super) fn start_by_itself(&mut self, node: u64, reason: Reason, is_pinned: bool) {
@@ -229,7 +234,7 @@ impl Tab {
         } else if reported > epoch {
             Progress::Done(OK)
         } else if !self.watches_tab(tab) || self.has_waited(open, OTHER_TAB_MS) {
-            self.begin_start(0)
+            next(self.begin_start())
         } else {
             return Progress::Wait;
         };
@@ -265,7 +270,7 @@ impl Tab {
         match self.placement(node) {
             Placement::Down => {
                 self.cluster.forget_failure(node);
-                StartStep::spawn(Reason::Visitor, false, false)
+                next(StartStep::spawn(Reason::Visitor))
             }
             Placement::Starting if self.cluster.failure(node).is_some() => {
                 self.await_worker(open, Reason::Visitor)

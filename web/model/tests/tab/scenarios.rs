@@ -132,6 +132,27 @@ fn a_crash_does_not_hit_the_next_worker() {
 }
 
 #[test]
+fn a_crash_of_a_worker_that_the_caller_has_never_heard_hits_one_worker() {
+    play(Revive::Manual, |world| {
+        world.hang_disk(2, 60_000);
+        world.freeze(A, 3_000);
+        let third = world.open(Hosting::None);
+        world.give(third, take_over(2));
+        world.run_for(500);
+        // The caller's own worker gets the node before the caller learns anything about the first one.
+        world.delay(Agent::Page(A), Agent::Page(third), 3_500);
+        world.delay(world.host_of(2).unwrap(), Agent::Page(third), 9_000);
+        let crash = world.give(third, call(2, NodeCall::Crash));
+        world.run_for(1_500);
+        world.delay(Agent::Locks, Agent::Page(third), 3_000);
+        world.answer(crash).unwrap();
+        world.run_for(5_000);
+        assert_eq!(world.disks[&2].epoch, 2);
+        assert_eq!(world.placement(third, 2), Placement::Here);
+    });
+}
+
+#[test]
 fn a_tab_that_thaws_does_not_start_a_node_that_was_stopped_since() {
     play(Revive::Manual, |world| {
         world.ask(A, call(2, NodeCall::Crash)).unwrap();

@@ -73,6 +73,8 @@ pub struct World {
     pub steps: Vec<String>,
     pub counts: BTreeMap<&'static str, u64>,
     queues: BTreeMap<(Agent, Agent), VecDeque<(u64, Item)>>,
+    /// What is sent on these ways arrives no earlier than this.
+    delayed_until_ms: BTreeMap<(Agent, Agent), u64>,
     /// Items that keep no order, by their times.
     later: BTreeMap<(u64, u64), (Agent, Item)>,
     ended: BTreeSet<Agent>,
@@ -106,6 +108,7 @@ impl World {
             steps: Vec::new(),
             counts: BTreeMap::new(),
             queues: BTreeMap::new(),
+            delayed_until_ms: BTreeMap::new(),
             later: BTreeMap::new(),
             ended: BTreeSet::new(),
             last_number: 0,
@@ -238,8 +241,14 @@ impl World {
     pub fn send(&mut self, from: Agent, to: Agent, item: Item) {
         let is_slow = self.random.u8(..100) < self.slow_percent;
         let at_ms = self.now_ms + self.random.u64(..if is_slow { 150 } else { 3 });
+        let at_ms = at_ms.max(*self.delayed_until_ms.get(&(from, to)).unwrap_or(&0));
         let queue = self.queues.entry((from, to)).or_default();
         queue.push_back((at_ms, item));
+    }
+
+    /// Holds back what one agent sends to another during this time.
+    pub fn delay(&mut self, from: Agent, to: Agent, ms: u64) {
+        self.delayed_until_ms.insert((from, to), self.now_ms + ms);
     }
 
     pub fn send_later(&mut self, after_ms: u64, to: Agent, item: Item) {

@@ -23,6 +23,8 @@ impl Control {
             TabMessage::Status(..)
             | TabMessage::Points(_)
             | TabMessage::Hosted { .. }
+            | TabMessage::Offer { .. }
+            | TabMessage::Accept { .. }
             | TabMessage::Ended { .. }
             | TabMessage::Marking
             | TabMessage::Stopped { .. }

@@ -242,16 +242,21 @@ impl Peers {
         }
     }
 
-    /// Waits until the state agrees with the browser's locks. The browser's error becomes a notice.
-    /// If the command times out or the loop is too busy, the state stays as it was.
+    /// Waits until the state agrees with the browser's locks.
     pub async fn query_locks(&self) {
-        _ = self.tab.ask(Command::QueryLocks).await;
+        self.update_state(Command::QueryLocks).await;
     }
 
-    /// Waits until the state has the current cluster record. The browser's error becomes a notice.
-    /// If the command times out or the loop is too busy, the state stays as it was.
+    /// Waits until the state has the current cluster record.
     pub async fn read_record(&self) {
-        _ = self.tab.ask(Command::ReadRecord).await;
+        self.update_state(Command::ReadRecord).await;
+    }
+
+    /// If that fails, the state stays as it was, and the visitor gets a notice.
+    async fn update_state(&self, command: Command) {
+        if let Err(error) = self.tab.ask(command).await {
+            self.page.notices.add_error(&error);
+        }
     }
 
     /// Waits until nobody has the locks of these nodes, and returns whether that is so.
