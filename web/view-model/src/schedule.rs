@@ -190,6 +190,7 @@ impl Due {
             | Update::Rows
             | Update::Endurance
             | Update::Heartbeat(_)
+            | Update::Write(_)
             | Update::Moment
             | Update::Jumped { .. }
             | Update::Measured(..) => return false,

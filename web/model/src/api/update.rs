@@ -32,6 +32,7 @@ pub enum Update {
         write: bool,
         latency_ms: f64,
     },
+    Write(WriteEvent),
     /// Simulated time has moved.
     Moment,
     /// A simulated cluster went to another moment. Forget everything after `keeps_ms`, and replace
@@ -50,7 +51,7 @@ pub enum Update {
     Reset,
     /// The browser has agreed to keep this site's data.
     Kept,
-    /// The ledger of *Keep writing* has changed.
+    /// The ledger or the rate of *Keep writing* has changed.
     Ledger,
     /// The archive's status has changed.
     Archive,
@@ -62,6 +63,25 @@ pub enum Update {
     Injecting,
     /// A benchmark has results.
     Measured(Load, Figures),
+}
+
+/// One of this tab's writes has begun or ended. The times are in milliseconds on the cluster's clock.
+#[derive(Clone, Copy, Debug)]
+pub enum WriteEvent {
+    Sent {
+        at_ms: f64,
+    },
+    Acknowledged {
+        sent_ms: f64,
+        at_ms: f64,
+    },
+    /// It was refused, or has got no answer in time.
+    Failed {
+        sent_ms: f64,
+        at_ms: f64,
+    },
+    /// Nobody waits for its answer any more.
+    Abandoned,
 }
 
 /// The progress of a long operation.

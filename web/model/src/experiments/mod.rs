@@ -11,3 +11,4 @@ pub mod ledger;
 pub mod load;
 pub mod measure;
 pub mod set_up;
+pub mod write_rate;

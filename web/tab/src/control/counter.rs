@@ -9,17 +9,20 @@ use tabraft::client::Input;
 
 use wasm_bindgen_futures::spawn_local;
 
+use super::fast_writer::FastWriter;
 use super::peers::Peers;
 use super::store::NodeStore;
 use super::timer::Timer;
 use crate::data::Data;
 use crate::data::store::Store;
+use crate::data::timed_write::timed_write;
 use crate::error::browser_error;
 use model::label;
 
 use browser::clock::wall_ms;
 use model::api::notice::Cause;
 use model::experiments::ledger::{Ledger, Outcome, Step, TICK_MS};
+use model::experiments::write_rate::WriteRate;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::TabId;
 use model::tab::Finding;
@@ -35,6 +38,9 @@ pub struct Counter {
     timer: RefCell<Option<Timer>>,
     is_ticking: Cell<bool>,
     is_writing: Cell<bool>,
+    /// It belongs to this tab, and isn't stored.
+    rate: Cell<WriteRate>,
+    fast_writer: FastWriter,
 }
 
 impl Counter {
@@ -47,6 +53,8 @@ impl Counter {
             timer: RefCell::default(),
             is_ticking: Cell::default(),
             is_writing: Cell::default(),
+            rate: Cell::default(),
+            fast_writer: FastWriter::default(),
         }
     }
 
@@ -96,6 +104,32 @@ impl Counter {
         self.change(&|ledger| ledger.switch(is_on)).await?;
         spawn_local(self.tick());
         Ok(())
+    }
+
+    pub fn rate(&self) -> WriteRate {
+        self.rate.get()
+    }
+
+    /// Sets the rate at which this tab writes while *Keep writing* is on.
+    pub fn set_rate(&'static self, rate: WriteRate) {
+        self.rate.set(rate);
+        self.follow_rate();
+        self.peers.page.updates.publish(Update::Ledger);
+    }
+
+    fn follow_rate(&'static self) {
+        match self.data.get() {
+            Some(data) if self.is_on() && self.rate() == WriteRate::Fast => {
+                // A held write would count as the cluster's downtime.
+                let started = self
+                    .fast_writer
+                    .start(data, || self.peers.held_writes.is_on());
+                if started.is_err() {
+                    self.report(started);
+                }
+            }
+            _ => self.fast_writer.stop(),
+        }
     }
 
     async fn change(&'static self, change: &dyn Fn(&mut Ledger)) -> Result<(), ApiError> {
@@ -157,6 +191,7 @@ impl Counter {
             });
         }
         self.ledger.replace(ledger);
+        self.follow_rate();
         self.peers.page.updates.publish(Update::Ledger);
     }
 
@@ -224,10 +259,8 @@ impl Counter {
             CallOptions::default(),
         );
         if let Some((expected, next)) = step.swap
-            && store
-                .cas(&step.key, expected.map(bytes), bytes(next), options)
-                .await?
-                .effect
+            && let swap = store.cas(&step.key, expected.map(bytes), bytes(next), options)
+            && timed_write(self.peers.page, swap).await?.effect
         {
             return Ok(Some(bytes(next)));
         }

@@ -18,6 +18,7 @@ pub(crate) mod backend;
 pub mod counter;
 pub mod disks;
 pub mod endurance;
+mod fast_writer;
 pub(crate) mod held_writes;
 pub mod links;
 pub mod members;

@@ -10,36 +10,44 @@ use tabraft::kv::page::{Page, Query};
 
 use super::checker::Checker;
 use super::store::{Store, StoreFuture, Watch};
+use super::timed_write::timed_write;
+use crate::state::PageState;
 use browser::clock::ticking_ms;
-use model::{CallOptions, Consistency, Written};
-
-/// Called for every call that was answered, with whether it was a write and how long it took, in
-/// milliseconds.
-pub type Answered = Rc<dyn Fn(bool, f64)>;
+use model::{CallOptions, Consistency, Update, Written};
 
 #[derive(Clone)]
 pub struct CheckedStore {
     store: Rc<dyn Store>,
     pub checker: Rc<Checker>,
-    answered: Answered,
+    /// Its views are told of each call. `None` if the store isn't that of the page's cluster.
+    page: Option<&'static PageState>,
 }
 
 impl CheckedStore {
-    pub fn new(store: Rc<dyn Store>, checker: Checker, answered: Answered) -> Self {
+    pub fn new(store: Rc<dyn Store>, checker: Checker, page: Option<&'static PageState>) -> Self {
         Self {
             store,
             checker: Rc::new(checker),
-            answered,
+            page,
         }
     }
 
     /// Calls the store and reports how long it took.
     fn timed<T: 'static>(&self, is_write: bool, answer: StoreFuture<T>) -> StoreFuture<T> {
-        let answered = self.answered.clone();
+        let Some(page) = self.page else {
+            return answer;
+        };
         let began = ticking_ms();
         Box::pin(async move {
-            let answer = answer.await?;
-            answered(is_write, ticking_ms() - began);
+            let answer = if is_write {
+                timed_write(page, answer).await?
+            } else {
+                answer.await?
+            };
+            page.updates.publish(Update::Done {
+                write: is_write,
+                latency_ms: ticking_ms() - began,
+            });
             Ok(answer)
         })
     }

@@ -8,6 +8,7 @@ pub mod checked_store;
 pub mod checker;
 mod history;
 pub mod store;
+pub(crate) mod timed_write;
 
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
@@ -51,14 +52,9 @@ impl Data {
 
     /// Sets the store, once the page has joined the cluster.
     pub(crate) fn connect(&'static self, store: Rc<dyn Store>, checker: Checker) {
-        let on_answer = |write, latency_ms| {
-            self.page
-                .updates
-                .publish(Update::Done { write, latency_ms })
-        };
         let store = self
             .store
-            .get_or_init(|| CheckedStore::new(store, checker, Rc::new(on_answer)));
+            .get_or_init(|| CheckedStore::new(store, checker, Some(self.page)));
         let check = move || {
             if store.checker.has_unchecked() {
                 spawn_local(async {

@@ -55,7 +55,7 @@ impl Moving {
         let _work = self.page.progress.begin("Asking etcd");
         let etcd = self.open_etcd(it, Deadline::after(TIMEOUT_MS)).await?;
         let checker = Checker::new(ETCD, etcd.id(), random_number())?;
-        let etcd = CheckedStore::new(Rc::new(etcd), checker, Rc::new(|_, _| {}));
+        let etcd = CheckedStore::new(Rc::new(etcd), checker, None);
         let mut sides = Vec::new();
         for (name, store) in [("the tabs", self.data.store().await?), ("etcd", &etcd)] {
             let what = format!("Measuring {name}");

@@ -18,6 +18,7 @@ pub mod points;
 pub mod previews;
 pub mod rates;
 pub mod readings;
+pub mod writes;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -28,6 +29,7 @@ use self::points::Points;
 use self::previews::Previews;
 use self::rates::Rates;
 use self::readings::Readings;
+use self::writes::WriteSeries;
 use model::Event;
 use model::recording::point::{Point, What};
 use model::{FaultyLink, NodeStatus, Role, Status};
@@ -112,6 +114,7 @@ pub struct History {
     pub commands: KnownCommands,
     pub previews: Previews,
     pub rates: Rates,
+    pub writes: WriteSeries,
     /// The marks that come from events. [`History::all_marks`] adds those of the points.
     pub marks: Marks,
     /// The keys and their values.
@@ -229,6 +232,7 @@ impl History {
             self.readings = Readings::default();
         }
         self.rates.rewind(to_ms);
+        self.writes.rewind(to_ms);
         self.marks.rewind(to_ms);
         self.readings.rewind(to_ms);
     }

@@ -325,6 +325,7 @@ impl Image {
                 previews: Previews::default(),
                 samples: samples.collect::<Option<_>>()?,
                 rates: Rates(self.rates.into()),
+                writes: Default::default(),
                 marks: Marks(self.marks.into()),
                 readings: self.readings.readings()?,
             },

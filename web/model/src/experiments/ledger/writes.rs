@@ -61,8 +61,8 @@ impl Writes {
     }
 }
 
-/// Measures how long writes wait in one tab.
-#[derive(Default)]
+/// Measures downtime in one tab: how long a write has been waiting without any write being acknowledged.
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Waits {
     sent_ms: Option<f64>,
     awake_ms: f64,
@@ -97,6 +97,16 @@ impl Waits {
         if let Some((sent_ms, longest_ms)) = self.sent_ms.take().zip(self.longest_ms) {
             self.longest_ms = Some(longest_ms.max(now_ms - sent_ms));
         }
+    }
+
+    /// When the downtime began that still lasts.
+    pub fn since_ms(&self) -> Option<f64> {
+        self.sent_ms
+    }
+
+    /// Ends that downtime without counting it.
+    pub fn stop(&mut self) {
+        self.sent_ms = None;
     }
 
     /// The longest wait that has ended since the last call, in milliseconds.

@@ -4,6 +4,8 @@
 use tabraft::node::Node;
 
 pub const LOAD: &str = "tabraft/load/";
+/// The key that the faster rate of *Keep writing* writes.
+pub const KEEP_WRITING: &str = "tabraft/load/keep-writing";
 pub const BENCH: &str = "tabraft/bench/";
 /// A measurement and a comparison with etcd delete their keys when they end.
 pub const MEASURE: &str = "tabraft/measure/";

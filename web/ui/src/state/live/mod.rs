@@ -18,6 +18,7 @@ use browser::clock;
 use model::api::notice::Notice;
 use model::archive::ArchiveStatus;
 use model::experiments::ledger::Ledger;
+use model::experiments::write_rate::WriteRate;
 use model::recording::message::Message;
 use model::recording::point::Ending;
 use model::recording::telemetry::Timer;
@@ -105,6 +106,7 @@ pub struct Live {
     pub pace: RwSignal<Pace>,
     /// That of *Keep writing*.
     pub ledger: RwSignal<Ledger>,
+    pub write_rate: RwSignal<WriteRate>,
     /// The archive's status and its newest rows, if the cluster has one.
     pub archive: RwSignal<Option<ArchiveStatus>>,
     pub archive_rows: RwSignal<Option<DiskPage>>,
@@ -146,6 +148,7 @@ impl Live {
             virtual_time: VirtualTime(RwSignal::new(cluster.time.moment())),
             pace: RwSignal::default(),
             ledger: RwSignal::default(),
+            write_rate: RwSignal::default(),
             archive: RwSignal::default(),
             archive_rows: RwSignal::default(),
             endurance: RwSignal::default(),
@@ -168,7 +171,9 @@ impl Live {
     pub fn record(self) {
         let now_ms = clock::cluster_ms();
         let (status, faults) = (self.status.read_untracked(), self.faults.read_untracked());
-        self.history.write_value().record(now_ms, &status, &faults);
+        let mut history = self.history.write_value();
+        history.record(now_ms, &status, &faults);
+        history.writes.advance(now_ms);
     }
 
     /// The leader, a checksum of the nodes' states and epochs, and how many links are faulty.

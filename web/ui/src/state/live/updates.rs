@@ -80,9 +80,11 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
         .subscribe(std::rc::Rc::new(move |update| match update {
             // Handle these at once: a hidden tab may not draw a frame for a long time.
             model::Update::Reset => reports.reset.set(updates.cluster.reset.stage()),
+            model::Update::Write(event) => live.history.write_value().writes.handle(*event),
             model::Update::Ledger => {
                 if let Some(control) = updates.cluster.kind.control() {
                     live.ledger.set(control.counter.ledger());
+                    set_if_changed(live.write_rate, control.counter.rate());
                 }
             }
             model::Update::Archive => set_if_changed(
@@ -173,6 +175,11 @@ impl Updates {
     }
 
     fn set_moment(&self) {
+        self.live
+            .history
+            .write_value()
+            .writes
+            .advance(clock::cluster_ms());
         let moment = self.cluster.time.moment();
         // Coming events redraw the diagram at once. The other views must keep up with it.
         if moment.as_ref().is_some_and(|it| !it.coming.is_empty()) {

@@ -1,0 +1,25 @@
+//! How often *Keep writing* writes.
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum WriteRate {
+    /// Only the counter writes, once a second.
+    #[default]
+    Slow,
+    /// The tab that has chosen this rate also writes a key of its own, so that a short failover shows.
+    Fast,
+}
+
+impl WriteRate {
+    pub const ALL: [Self; 2] = [Self::Slow, Self::Fast];
+
+    pub fn per_second(self) -> u32 {
+        match self {
+            Self::Slow => 1,
+            Self::Fast => 20,
+        }
+    }
+
+    pub fn every_ms(self) -> f64 {
+        1_000.0 / f64::from(self.per_second())
+    }
+}
