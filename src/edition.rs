@@ -9,7 +9,7 @@
 use std::cell::Cell;
 
 /// The edition of this build.
-pub const CURRENT: u8 = 6;
+pub const CURRENT: u8 = 7;
 
 /// What an edition has changed in this crate. Edition 5 also differs in the page's simulation, where
 /// messages survive their sender.
@@ -43,6 +43,10 @@ pub(crate) enum Change {
     CompactsAtStart,
     /// A node that is told to keep fewer entries compacts its log at once.
     CompactsWhenConfigured,
+    /// With the paper's rules, a leader whose disk hangs doesn't hand over.
+    PaperHasNoDiskHandover,
+    /// Some scenarios have flapping links, and some switch that handover off.
+    FlappingAndHandoverInScenarios,
 }
 
 thread_local! {
@@ -67,6 +71,7 @@ pub fn get() -> u8 {
 /// Whether this thread repeats a run from before a change.
 pub(crate) fn replays_without(change: Change) -> bool {
     match change {
+        Change::PaperHasNoDiskHandover | Change::FlappingAndHandoverInScenarios => get() < 7,
         Change::CompactsWhenConfigured => get() < 6,
         Change::CompactsAtStart => get() < 5,
         Change::LateNews

@@ -49,8 +49,8 @@ impl Kind {
             Kind::Snapshot => 1,
             Kind::Envelope => 3,
             Kind::Backup => 1,
-            Kind::Run => 8,
-            Kind::Simulation => 5,
+            Kind::Run => 9,
+            Kind::Simulation => 6,
         }
     }
 
@@ -59,7 +59,7 @@ impl Kind {
         version == self.version()
             || matches!(
                 (self, version),
-                (Kind::Run, 3..=7) | (Kind::Simulation, 1 | 2 | 4)
+                (Kind::Run, 3..=8) | (Kind::Simulation, 1 | 2 | 4 | 5)
             )
     }
 

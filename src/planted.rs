@@ -188,7 +188,7 @@ impl Bug {
             Self::HungLeaderStays => (
                 "A leader stays, although its disk no longer writes anything.",
                 "If one disk fails, the cluster continues.",
-                4,
+                42,
             ),
             Self::FoldForgets => (
                 "A node merges old records, and forgets their first entry.",

@@ -52,7 +52,9 @@ declare namespace Tabraft {
      * ° Sets the fault of one direction of a link. What you leave out is 0, and without `fault` the link works again. `delayMs` is at most 60,000. If
      * two tabs change different links at the same time, both changes take effect.
      */
-    link(from: number, to: number, fault?: Partial<LinkFault>): Promise<void>;
+    link(from: number, to: number, fault?: Partial<Omit<LinkFault, "flapping">> & { flapping?: Partial<Flapping> | null }): Promise<void>;
+    /** ° Lets all links of a node flap in both directions, until `heal`. That replaces their other faults. */
+    flap(id: number, times?: Partial<Flapping>): Promise<void>;
     /** ° The faulty links. Link faults aren't stored, so they end when the cluster's last tab closes. */
     links(): Promise<{ from: number; to: number; fault: LinkFault }[]>;
     /** ° Makes all links work. */
@@ -189,8 +191,13 @@ declare namespace Tabraft {
     bytes?: boolean;
   };
   type Written = { index: number; term: number };
-  type LinkFault = { delayMs: number; jitterMs: number; lossPct: number; duplicatePct: number };
-  type Failure = { who: "leader" | "follower"; fault: "none" | "crash" | "stop" | "pause" | "cut" | "deaf" | "link" | "slow-disk" | "hung-disk"; delayMs: number };
+  type LinkFault = { delayMs: number; jitterMs: number; lossPct: number; duplicatePct: number; flapping: Flapping | null };
+  /**
+   * The link loses everything for `downMs`, works for `upMs`, and repeats. Both are from 50 to 600,000, and 2,000 by default. It first went down at
+   * `sinceMs`, which you can't choose: links with the same times flap together, and any other link goes down at once.
+   */
+  type Flapping = { downMs: number; upMs: number; sinceMs: number };
+  type Failure = { who: "leader" | "follower"; fault: "none" | "crash" | "stop" | "pause" | "cut" | "deaf" | "link" | "flap" | "slow-disk" | "hung-disk"; delayMs: number };
   /** `waitMs` is the downtime, or `null` if writes didn't resume while the fault lasted. `discarded` says why a trial doesn't count. */
   type Trial = {
     atMs: number; node: number; waitMs: number | null; untilRepaired: boolean; revived: boolean; acknowledged: number; failed: number;
@@ -238,7 +245,7 @@ declare namespace Tabraft {
   type Stored = { databases: string[]; stored: string[]; caches: string[] };
 
   type LiveSettings = {
-    snapshotEntries: number; snapshotBytes: number; catchupEntries: number; succession: boolean; salvage: boolean;
+    snapshotEntries: number; snapshotBytes: number; catchupEntries: number; succession: boolean; salvage: boolean; diskHandover: boolean;
     revive: "auto" | "all" | "manual"; sitOutTicks: number; stepDownTicks: number; reopenTicks: number; tickMs: number;
     rules: "production" | "paper"; preVote: "auto" | "on" | "off"; checkQuorum: "auto" | "on" | "off";
     linkDelayMs: number; linkLossPct: number;

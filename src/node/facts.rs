@@ -133,6 +133,7 @@ pub(super) struct Facts {
     recovered_state: Option<RecoveredState>,
     pub campaign_cause: Option<CampaignCause>,
     pub last_write: Option<DiskWrite>,
+    pub is_disk_handover: bool,
     recovery: Recovery,
     responses: VecDeque<Response>,
 }
@@ -145,6 +146,7 @@ impl Facts {
             recovered_state: None,
             campaign_cause: None,
             last_write: None,
+            is_disk_handover: false,
             recovery: Recovery {
                 snapshot: recovered.snapshot.0,
                 damaged_snapshot: recovered.fell_back_from,
@@ -167,6 +169,11 @@ impl Node {
     /// Why its last campaign began.
     pub fn campaign_cause(&self) -> Option<CampaignCause> {
         self.facts.campaign_cause
+    }
+
+    /// Whether its last transfer of leadership began because its disk hung, and not because its host asked for it.
+    pub fn is_disk_handover(&self) -> bool {
+        self.facts.is_disk_handover
     }
 
     /// Its last complete write.

@@ -169,6 +169,8 @@ pub enum Output {
 pub struct Node {
     config: Config,
     rules: Rules,
+    /// See [`Node::set_disk_handover`].
+    disk_handover: bool,
     raw: RawNode<Log>,
     store: Store,
     applied: u64,
@@ -300,6 +302,7 @@ impl Node {
         let mut node = Self {
             config,
             rules,
+            disk_handover: true,
             raw: RawNode::new(&raft_config, log, &logger)?,
             store,
             applied,
@@ -497,6 +500,7 @@ impl Node {
                 .max_by_key(|id| (answers(id), matched(id), u64::MAX - id))
         };
         if let Some(to) = to.or_else(most_of_log) {
+            self.facts.is_disk_handover = false;
             self.raw.transfer_leader(to);
         }
     }

@@ -3,7 +3,7 @@
 //! - It doesn't campaign until everything it has promised is durable. It also allows more time for
 //!   an election, because its votes, and probably those of the others, wait for disks.
 //! - A leader that can't write what the others have committed can't answer clients. It transfers
-//!   leadership.
+//!   leadership, unless its host has switched that off.
 
 use super::disk::Disk;
 use super::{ELECTION_TICKS, Node};
@@ -70,11 +70,22 @@ impl Node {
         }
     }
 
+    /// Sets whether a leader whose disk hangs transfers leadership. It does by default, but never with the paper's rules.
+    pub fn set_disk_handover(&mut self, is_on: bool) {
+        self.disk_handover = is_on;
+    }
+
+    /// Whether that transfer is switched on, and the rules allow it.
+    pub fn has_disk_handover(&self) -> bool {
+        self.disk_handover
+            && (!self.rules.is_paper || edition::replays_without(Change::PaperHasNoDiskHandover))
+    }
+
     /// Transfers leadership if the disk hangs and the others keep committing without it.
     pub(super) fn give_way_if_disk_hangs(&mut self) {
         let (raft, log) = (&self.raw.raft, &self.raw.raft.raft_log);
         let hangs = self.disk.writes_for(self.tick) >= HUNG_TICKS && log.committed > log.persisted;
-        let may = self.is_leader() && raft.lead_transferee.is_none();
+        let may = self.has_disk_handover() && self.is_leader() && raft.lead_transferee.is_none();
         if !hangs || !may || planted::is(Bug::HungLeaderStays) {
             return;
         }
@@ -88,6 +99,7 @@ impl Node {
         // raft-rs gives up a transfer after an election timeout. Then try the next voter.
         let turn = self.tick as usize / ELECTION_TICKS;
         if let Some(next) = turn.checked_rem(able.len()).map(|place| able[place]) {
+            self.facts.is_disk_handover = true;
             self.raw.transfer_leader(next);
         }
     }

@@ -42,6 +42,8 @@ pub struct Scenario {
     pub joiners: Vec<NodeId>,
     /// Whether disks may be lost for good.
     pub losses: bool,
+    /// See [`Node::set_disk_handover`].
+    pub disk_handover: bool,
     pub clients: u64,
     pub plan: Plan,
     pub torment_ms: u64,
@@ -92,6 +94,10 @@ impl Scenario {
                 _ => Durability::Strict,
             },
         };
+        // These choices take nothing from `rng`, so that most seeds keep their runs.
+        let is_recent = !edition::replays_without(Change::FlappingAndHandoverInScenarios);
+        let flaps = is_recent && seed % 5 == 1;
+        let disk_handover = !(is_recent && seed % 3 == 1);
         let taste = Taste {
             torment_ms: rng.u64(2_000..14_000),
             churned: (1..=founders)
@@ -99,12 +105,14 @@ impl Scenario {
                 .chain(joiners.clone())
                 .collect(),
             losses: !churns,
+            flaps,
         };
         Self {
             settings,
             tabs,
             joiners,
             losses: taste.losses,
+            disk_handover,
             clients: rng.u64(1..=3),
             plan: Plan {
                 operations: rng.u64(20..300),
@@ -199,6 +207,7 @@ impl Scenario {
     fn populate(&self, world: &mut World) {
         world.network.weather = Weather::FAIR;
         world.losses = self.losses;
+        world.set_disk_handover(self.disk_handover);
         world.nodes_may_idle = !edition::replays_without(Change::IdleNodes);
         let founders: Vec<NodeId> = (1..).zip(&self.tabs).map(|(id, _)| id).collect();
         for (&id, &tab) in founders.iter().zip(&self.tabs) {

@@ -155,7 +155,11 @@ impl World {
         if disk.hangs {
             self.faults.count(Fault::HungDisk);
             if leads {
-                self.faults.count(Fault::HungLeader);
+                self.faults.count(if self.disk_handover {
+                    Fault::HungLeader
+                } else {
+                    Fault::HungLeaderWithoutHandover
+                });
             }
         } else if !held {
             let delay = slow_ms + self.network.disk_delay(id, &mut self.faults);

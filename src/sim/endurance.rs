@@ -7,6 +7,7 @@ use super::campaign::leader;
 use super::client::{Client, Plan};
 use super::nemesis::Strike;
 use super::watcher::{Watcher, run};
+use crate::node::Node;
 use crate::wire::Quorum;
 use crate::wire::{ClientId, MemberChange, NodeId};
 
@@ -17,7 +18,7 @@ pub enum Burden {
     SlowDisks,
     /// All disks are slow and the leader crashes. Another one must be elected.
     SlowElection,
-    /// The leader's disk hangs. Another node must take over.
+    /// The leader's disk hangs. Another node must take over if the handover is on. Otherwise the leader must stay.
     HungLeader,
     /// A voter is removed. When it has shut down, all others crash at once.
     Removal,
@@ -49,6 +50,8 @@ const ANSWERED_MS: u64 = 30_000;
 const LOOK_MS: u64 = 50;
 /// Virtual milliseconds without faults before the test.
 const CALM_MS: u64 = 2_000;
+/// For how many virtual milliseconds a leader without the handover must stay on a disk that hangs. It would hand over after 2,000.
+const HUNG_MS: u64 = 4_000;
 /// Maximum virtual milliseconds for a removed voter to shut down.
 const REMOVED_MS: u64 = 10_000;
 
@@ -84,6 +87,11 @@ pub(super) fn endure(watcher: &mut impl Watcher, burden: Burden, seed: u64) -> R
     if (takes_leader && !go_on_alone) || stays_down {
         return Ok(());
     }
+    let must_stay = match burden {
+        Burden::SlowDisks => true,
+        Burden::HungLeader => !leader(world).is_some_and(Node::has_disk_handover),
+        Burden::SlowElection | Burden::Removal => false,
+    };
     let all: Vec<NodeId> = world.hosts.keys().copied().collect();
     match burden {
         Burden::SlowDisks => world.slow_disks(&all),
@@ -113,12 +121,16 @@ pub(super) fn endure(watcher: &mut impl Watcher, burden: Burden, seed: u64) -> R
             Some((id, term)) => format!("node {id} leads term {term}"),
             None => "there is no leader".to_owned(),
         };
-        if burden == Burden::SlowDisks && now != Some((id, term)) {
+        if must_stay && now != Some((id, term)) {
             return Err(format!(
-                "node {id} led term {term} and lost its leadership after {passed} ms of slow \
-                     disks; now {}",
+                "node {id} led term {term} and lost its leadership {passed} ms after {}; now {}",
+                burden.cause(),
                 who_leads()
             ));
+        }
+        // Such a leader answers only after the repair.
+        if must_stay && burden == Burden::HungLeader && passed >= HUNG_MS {
+            world.heal();
         }
         // A vote takes longer than an election timeout here, which the paper rules out (section 5.6). Without
         // pre-vote, many elections then fail before one succeeds.

@@ -121,7 +121,8 @@ impl World {
                 .tell(|| format!("{id} ignores its damaged snapshot at {index}"));
         }
         match Node::with_rules(config, self.rules, recovered) {
-            Ok(node) => {
+            Ok(mut node) => {
+                node.set_disk_handover(self.disk_handover);
                 self.replicas.restarted(id, &node, durable);
                 if let Some(host) = self.hosts.get_mut(&id) {
                     host.state = State::Up(Box::new(node));
@@ -239,6 +240,16 @@ impl World {
         for host in self.hosts.values_mut() {
             if let State::Up(node) | State::Paused(node) = &mut host.state {
                 node.set_rules(rules);
+            }
+        }
+    }
+
+    /// Calls [`Node::set_disk_handover`] for all nodes, also for those that start later.
+    pub fn set_disk_handover(&mut self, is_on: bool) {
+        self.disk_handover = is_on;
+        for host in self.hosts.values_mut() {
+            if let State::Up(node) | State::Paused(node) = &mut host.state {
+                node.set_disk_handover(is_on);
             }
         }
     }

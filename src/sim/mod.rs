@@ -11,7 +11,7 @@
 //! - [`host`]: runs one node. It is up, paused or down
 //! - `ticks`: when a node gets its ticks
 //! - [`disk`]: a node's disk
-//! - [`network`]: which messages arrive, when, and how often
+//! - [`network`]: which messages arrive, when, and how often; [`flapping`]: links that come and go
 //! - [`client`]: users who read and write through [`crate::client`], as pages do
 //! - [`origin`]: what nodes in the same browser can do for each other
 //!
@@ -45,6 +45,7 @@ pub mod disk;
 mod duties;
 pub mod endurance;
 pub mod fault;
+pub mod flapping;
 pub mod golden;
 pub mod host;
 mod lives;
@@ -113,6 +114,7 @@ pub struct Sent {
 pub struct World {
     settings: Settings,
     rules: Rules,
+    disk_handover: bool,
     rng: Rng,
     pub agenda: Agenda,
     pub network: Network,
@@ -157,6 +159,7 @@ impl World {
         Self {
             settings,
             rules: Rules::default(),
+            disk_handover: true,
             rng: Rng::with_seed(settings.seed),
             agenda: Agenda::default(),
             network: Network::new(settings.seed),

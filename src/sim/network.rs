@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 use fastrand::Rng;
 
 use super::fault::{Fault, Faults};
+use super::flapping::Flapping;
 use crate::frame::{self, Kind};
 use crate::wire::{Address, Envelope, NodeId};
 
@@ -102,6 +103,20 @@ pub struct LinkFault {
     pub delay_ms: u64,
     /// Up to this many milliseconds are added to the delay.
     pub jitter_ms: u64,
+    pub flapping: Option<Flapping>,
+}
+
+impl LinkFault {
+    /// Such a link has the weather of all others while it is up.
+    fn only_flaps(&self) -> bool {
+        let flapping = self.flapping;
+        flapping.is_some()
+            && *self
+                == Self {
+                    flapping,
+                    ..Self::default()
+                }
+    }
 }
 
 /// The links between nodes and clients, and the speed of the disks.
@@ -110,6 +125,8 @@ pub struct Network {
     pub weather: Weather,
     /// Cut links, as pairs of sender and receiver.
     cuts: BTreeSet<(NodeId, NodeId)>,
+    /// Links that flap until [`Network::heal`], as pairs of sender and receiver.
+    pub flapping: BTreeMap<(NodeId, NodeId), Flapping>,
     /// Faulty links, as pairs of sender and receiver.
     pub faulty: BTreeMap<(NodeId, NodeId), LinkFault>,
     /// Nodes with very slow disks.
@@ -124,6 +141,7 @@ impl Network {
             rng: Rng::with_seed(seed ^ 0x6e65_7477),
             weather: Weather::CALM,
             cuts: BTreeSet::new(),
+            flapping: BTreeMap::new(),
             faulty: BTreeMap::new(),
             slow_disks: BTreeSet::new(),
             last: BTreeMap::new(),
@@ -140,6 +158,14 @@ impl Network {
         self.cuts.iter().copied()
     }
 
+    /// Lets the link between two nodes flap, in both directions.
+    pub fn flap(&mut self, a: NodeId, b: NodeId, flapping: Flapping) {
+        if a != b {
+            self.flapping
+                .extend([((a, b), flapping), ((b, a), flapping)]);
+        }
+    }
+
     /// Cuts all links between two groups, in both directions.
     pub fn partition(&mut self, one: &[NodeId], other: &[NodeId]) {
         for &a in one {
@@ -152,6 +178,7 @@ impl Network {
 
     pub fn heal(&mut self) {
         self.cuts.clear();
+        self.flapping.clear();
         self.slow_disks.clear();
     }
 
@@ -172,10 +199,19 @@ impl Network {
             });
             return Vec::new();
         }
-        let fault = match (from, to) {
-            (Address::Node(a), Address::Node(b)) => self.faulty.get(&(a, b)).copied(),
-            _ => None,
+        let (fault, flapping) = match (from, to) {
+            (Address::Node(a), Address::Node(b)) => (
+                self.faulty.get(&(a, b)).copied(),
+                self.flapping.get(&(a, b)).copied(),
+            ),
+            _ => (None, None),
         };
+        let flapping = flapping.or(fault.and_then(|it| it.flapping));
+        if flapping.is_some_and(|it| it.is_down_at(now as f64)) {
+            faults.count(Fault::Flapping);
+            return Vec::new();
+        }
+        let fault = fault.filter(|it| !it.only_flaps());
         let (loss_pct, duplicate_pct, delay_ms) = match fault {
             Some(it) => (
                 it.loss_pct,

@@ -49,6 +49,7 @@ fn split_off(world: &mut World, side: &[u64]) {
         duplicate_pct: 0,
         delay_ms: 0,
         jitter_ms: 0,
+        flapping: None,
     };
     for &a in side {
         for b in (1..=5).filter(|id| !side.contains(id)) {

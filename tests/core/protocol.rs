@@ -19,8 +19,9 @@ const TAB_PROTOCOLS: &[(u32, u32)] = &[
     (20, 0xc8e726f7),
     (21, 0xe003de0a),
     (22, 0xfc8ea82f),
+    (23, 0xfb5f7de3),
 ];
-const BUILDS: &[(u32, u32)] = &[(18, 0x011ad504), (19, 0xe194301b)];
+const BUILDS: &[(u32, u32)] = &[(18, 0x011ad504), (19, 0xe194301b), (20, 0x059dfc20)];
 
 fn shape<T: DeserializeOwned>() -> BTreeSet<String> {
     // Recorded events travel as a string, which must be valid. Any other string can have that text too.

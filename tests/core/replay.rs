@@ -96,6 +96,13 @@ fn runs_of_earlier_editions_are_unchanged() {
     }
 }
 
+/// Edition 7 has added flapping links to this seed.
+#[test]
+fn runs_of_edition_6_are_unchanged() {
+    tabraft::edition::set(6);
+    assert_eq!(run(21).hash, 0x58a2bbe6f4db1365);
+}
+
 #[test]
 fn a_seed_determines_the_run() {
     for seed in 100..110 {

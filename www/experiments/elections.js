@@ -10,7 +10,7 @@ const CUT_OFF_MS = 700;
 const LONG_SLEEP_TICKS = 40;
 
 /** With these settings, nodes notice a leader's death only by their election timeout, as in the Raft paper. */
-const TIMEOUTS_ONLY = { succession: false, salvage: false, revive: "manual" };
+const TIMEOUTS_ONLY = { succession: false, salvage: false, revive: "manual", diskHandover: false };
 
 const runningOf = (status) => membersOf(status).filter(({ state }) => state === "running");
 const idleOf = (status) => membersOf(status).filter(({ state }) => state !== "running");

@@ -20,7 +20,7 @@ const WRITE_TICKS = 7;
 const TOO_LATE = "The page acted too late, or another write came between:";
 
 /** So that only election timeouts start elections, as in the paper. */
-const PAPER = { salvage: false, succession: false, revive: "manual" };
+const PAPER = { salvage: false, succession: false, revive: "manual", diskHandover: false };
 
 /** Each of (a) to (d) builds on all that came before, so any failure leads back to (a). */
 const part = (step) => ({ ...step, entry: ({ index }) => index, needs: [settingsAre(PAPER), ...arranged(1), slowTime], look: (lab) => orBack(step.look(lab), 1) });

@@ -102,6 +102,7 @@ const LABELS = {
   catchupEntries: "Keep for slow followers",
   salvage: "Read a crashed leader's disk",
   succession: "Instant failover",
+  diskHandover: "Handover on a slow disk",
   revive: "Restart crashed nodes",
   preVote: "Pre-vote",
   checkQuorum: "Check quorum",

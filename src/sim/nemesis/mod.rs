@@ -72,6 +72,13 @@ pub enum Strike {
     Deafen(Who),
     /// Cuts the link from the first node to the second.
     Cut(Who, Who),
+    /// Lets the link to the `other` node flap, or else all links of this node. Lasts until [`Strike::Heal`].
+    Flap {
+        who: Who,
+        other: Option<Who>,
+        down_ms: u32,
+        up_ms: u32,
+    },
     Heal,
     Weather(Weather),
     SlowDisk(Who),

@@ -16,6 +16,8 @@ pub struct Taste {
     pub churned: Vec<NodeId>,
     /// Whether disks are lost for good.
     pub losses: bool,
+    /// Whether links flap, beside the other faults.
+    pub flaps: bool,
 }
 
 /// Adds the strikes for one kind of fault, from its beginning to its end.
@@ -84,6 +86,11 @@ pub fn draw(seed: u64, taste: &Taste) -> Vec<Timed> {
             place -= weight;
         }
         drawn.now += drawn.rng.u64(10..2 * pace);
+    }
+    // This is drawn last, so that it leaves the other strikes of a seed as they were in earlier editions.
+    drawn.now = 0;
+    while taste.flaps && drawn.now < taste.torment_ms {
+        flap(&mut drawn);
     }
     for at_ms in (200..taste.torment_ms).step_by(400) {
         drawn.strikes.push(Timed {
@@ -221,6 +228,25 @@ fn cut(drawn: &mut Drawn, _: &Taste) {
     }
     let healed = drawn.while_ms();
     drawn.add(healed, Strike::Heal);
+}
+
+/// After a while, links flap for a few cycles. They can be down for much less than an election timeout, or for much more.
+fn flap(drawn: &mut Drawn) {
+    drawn.now += drawn.while_ms();
+    let who = drawn.who();
+    let other = (drawn.below(3) == 0).then(|| drawn.who());
+    let [down_ms, up_ms] = [(); 2].map(|()| 50 + drawn.while_ms() as u32 / 2);
+    drawn.add(
+        0,
+        Strike::Flap {
+            who,
+            other,
+            down_ms,
+            up_ms,
+        },
+    );
+    drawn.now += u64::from(down_ms + up_ms) * drawn.rng.u64(15..=50) / 10;
+    drawn.add(0, Strike::Heal);
 }
 
 fn storm(drawn: &mut Drawn, _: &Taste) {

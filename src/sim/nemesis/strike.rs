@@ -5,6 +5,7 @@ use crate::node::Input;
 use crate::sim::World;
 use crate::sim::agenda::Happening;
 use crate::sim::fault::Fault;
+use crate::sim::flapping::Flapping;
 use crate::sim::host::{Host, State};
 use crate::sim::network::Weather;
 use crate::wire::Quorum;
@@ -111,6 +112,21 @@ impl World {
                     self.network.cut(from, to);
                 }
             }
+            Strike::Flap {
+                who,
+                other,
+                down_ms,
+                up_ms,
+            } => self.on(who, |world, id| {
+                let flapping = Flapping::new(down_ms, up_ms).since(world.agenda.now());
+                let others = match other {
+                    Some(other) => Vec::from_iter(world.find(other)),
+                    None => Vec::from_iter(world.hosts.keys().copied()),
+                };
+                for other in others {
+                    world.network.flap(id, other, flapping);
+                }
+            }),
             Strike::Heal => self.heal(),
             Strike::Weather(weather) => self.network.weather = weather,
             Strike::JumpClock { who, ticks } => self.on(who, |world, id| {

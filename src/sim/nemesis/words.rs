@@ -25,6 +25,16 @@ impl World {
             Strike::Cut(from, to) => {
                 return format!("the link from {} to {} is cut", node(from), node(to));
             }
+            Strike::Flap {
+                who, other: None, ..
+            } => return format!("the network of {} flaps", node(who)),
+            Strike::Flap {
+                who,
+                other: Some(other),
+                ..
+            } => {
+                return format!("the link between {} and {} flaps", node(who), node(other));
+            }
             Strike::SlowDisk(who) => return format!("the disk of {} is slow", node(who)),
             Strike::HangDisk(who) => return format!("the disk of {} hangs", node(who)),
             Strike::Abort { who, times } => {

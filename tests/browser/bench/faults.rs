@@ -15,7 +15,7 @@ use crate::options::Options;
 use crate::report::Progress;
 use crate::stage::{now_and_then, play};
 
-const SERVERS: &str = "&succession=off&salvage=off&revive=manual";
+const SERVERS: &str = "&succession=off&salvage=off&revive=manual&disk_handover=off";
 /// The page holds a fault for at least four election timeouts.
 pub const HOLD_MS: f64 = 2_000.0;
 

@@ -35,7 +35,9 @@ pub mod worker;
 pub use self::api::calls::{CallOptions, Consistency, Written};
 pub use self::api::code::Code;
 pub use self::api::error::ApiError;
-pub use self::api::faults::{DiskFault, DiskFaultKind, FaultyLink, LinkFault, Place, Stored};
+pub use self::api::faults::{
+    DiskFault, DiskFaultKind, FaultyLink, Flapping, LinkFault, Place, Stored,
+};
 pub use self::api::files::{Continued, Restored};
 pub use self::api::status::{NodeStatus, Progress, Role, State, Status, Traffic};
 pub use self::api::update::{Update, Work, WriteEvent};

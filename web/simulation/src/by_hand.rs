@@ -24,10 +24,20 @@ impl Stage {
                 .world
                 .tick_ms()
                 .map_or(self.begin.start.tick_ms, |ms| ms as u32),
+            disk_handover: self.disk_handover,
         }
     }
 
-    pub(super) fn set_conditions(&mut self, Conditions { rules, tick_ms }: Conditions) {
+    pub(super) fn set_conditions(
+        &mut self,
+        Conditions {
+            rules,
+            tick_ms,
+            disk_handover,
+        }: Conditions,
+    ) {
+        self.disk_handover = disk_handover;
+        self.world.set_disk_handover(disk_handover);
         self.world.set_rules(rules);
         self.world.set_tick_ms(tick_ms.into());
         self.world.network.weather.delay_ms = if rules.is_paper {

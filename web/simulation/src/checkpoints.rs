@@ -31,6 +31,7 @@ pub struct Scene {
     pub director: Option<Director>,
     pub failure: String,
     pub live: Live,
+    pub disk_handover: bool,
     pub links: Vec<FaultyLink>,
     pub stopped: BTreeSet<NodeId>,
     pub steps: BTreeMap<NodeId, Steps>,

@@ -25,6 +25,7 @@ mod by_hand;
 mod calls;
 mod checkpoints;
 mod events;
+mod old_acts;
 mod points;
 #[cfg(not(test))]
 mod port;

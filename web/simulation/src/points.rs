@@ -15,7 +15,7 @@ use model::recording::point::{Ending, Point, What};
 use model::recording::turn::Stamp;
 use model::worker::host::recorder::{Recorder, is_for};
 use model::worker::report::occurrence_of;
-use model::{FaultyLink, LinkFault, State};
+use model::{FaultyLink, State};
 
 /// The most points that are sent to the page at once. Older ones are dropped.
 const POINTS_MAX: usize = 4_000;
@@ -173,23 +173,16 @@ impl Stage {
         }
     }
 
-    /// The links that a scenario has cut. It may also cut a node off from itself, which has no effect.
-    pub(super) fn cuts(&self) -> impl Iterator<Item = (NodeId, NodeId)> {
-        self.world.network.cuts().filter(|(from, to)| from != to)
+    /// The links that a scenario has cut, or lets flap.
+    pub(super) fn scenario_links(&self) -> Vec<FaultyLink> {
+        FaultyLink::of_network(&self.world.network)
     }
 
-    /// Those that people have changed, and those that a scenario has cut.
+    /// Those that people have changed, and those of a scenario.
     fn faulty_links(&self) -> Vec<FaultyLink> {
         let (mut links, _) = FaultyLink::split(&self.links);
-        for (from, to) in self.cuts() {
-            links.retain(|link| (link.from, link.to) != (from, to));
-            links.push(FaultyLink {
-                from,
-                to,
-                fault: LinkFault::CUT,
-            });
-        }
-        links
+        FaultyLink::overlay(&mut links, self.scenario_links());
+        super::stage::shifted(links, self.begin.unix_ms)
     }
 
     /// The stamp of the last turn, or the virtual time if that is later.

@@ -134,7 +134,8 @@ impl Stage {
         // Slow time moves in fractions of a millisecond, too.
         self.moment.ms = self.world.agenda.now() as f64 + self.due_ms.clamp(0.0, 0.999);
         self.moment.running = running.iter().copied().collect();
-        self.moment.cuts = self.cuts().collect();
+        self.moment.scenario_links =
+            super::stage::shifted(self.scenario_links(), self.begin.unix_ms);
         if !self.is_sound() {
             let violation = self.world.replicas.violations().first();
             self.moment.plays = false;

@@ -6,6 +6,7 @@ use tabraft::frame::{self, FrameError, Kind};
 use tabraft::node::Rules;
 use tabraft::sim::copies::VolatileState;
 
+use super::old_acts::ActV5;
 use super::recording::{Act, Place, Runs};
 use super::stage::Stage;
 use super::travel::TOO_LONG;
@@ -24,9 +25,9 @@ const LONGEST_MS: f64 = 3e10;
 
 /// The contents of the file.
 #[derive(Serialize, Deserialize)]
-struct Image {
+struct Image<A = Act> {
     start: Start,
-    acts: Vec<(Place, Act)>,
+    acts: Vec<(Place, A)>,
     end: Place,
     now: Place,
     /// A hash of every byte sent and written until now.
@@ -84,18 +85,28 @@ impl Stage {
 fn decode(bytes: &[u8]) -> Result<Image, FrameError> {
     let payload = frame::open(Kind::Simulation, bytes)?;
     let (rules_logs_leaders, edition) = ((Rules::PRODUCTION, "", Vec::<u64>::new()), 1_u8);
-    let candidates = [Vec::<u64>::new(), Vec::new()];
+    let disk_handover = true;
+    let candidates = (disk_handover, [Vec::<u64>::new(), Vec::new()]);
     let volatile = (&candidates, Vec::<VolatileState>::new());
     let added = match bytes[frame::VERSION_OFFSET] {
         1 => frame::encode(Kind::Simulation, &(volatile, rules_logs_leaders, edition)),
         2 => frame::encode(Kind::Simulation, &(volatile, rules_logs_leaders)),
         4 => frame::encode(Kind::Simulation, &candidates),
+        5 => frame::encode(Kind::Simulation, &disk_handover),
         _ => return frame::decode(Kind::Simulation, bytes),
     };
     let whole = frame::seal(Kind::Simulation, |header| {
         frame::open(Kind::Simulation, &added).map(|added| [&header, added, payload].concat())
     })?;
-    frame::decode(Kind::Simulation, &whole)
+    let old: Image<ActV5> = frame::decode(Kind::Simulation, &whole)?;
+    let acts = old.acts.into_iter().map(|(place, ActV5(act))| (place, act));
+    Ok(Image {
+        start: old.start,
+        acts: acts.collect(),
+        end: old.end,
+        now: old.now,
+        hash: old.hash,
+    })
 }
 
 /// Whether all values are within the bounds that the page has for its own.
@@ -145,6 +156,9 @@ fn is_link(link: &FaultyLink) -> bool {
         && percent(fault.duplicate_pct)
         && is_time(fault.delay_ms)
         && is_time(fault.jitter_ms)
+        && fault
+            .flapping
+            .is_none_or(|it| it.is_valid() && is_time(it.since_ms as f64))
 }
 
 fn is_time(ms: f64) -> bool {
@@ -153,15 +167,18 @@ fn is_time(ms: f64) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use model::protocol::simulated::{IDENTITY, ToSimulation};
     use tabraft::edition;
+    use tabraft::wire::{Address, Ask, Body, Envelope, MemberChange, Request};
 
     use super::*;
-    use crate::stage::tests::{run, stage};
+    use crate::stage::tests::{leader, run, stage};
 
     /// Loading repeats a run, and fails if a byte of it differs.
     #[test]
     fn later_released_runs_end_as_they_did() {
-        let files: [&[u8]; 8] = [
+        let files: [&[u8]; 9] = [
+            include_bytes!("../../../tests/released/944a580c/simulated.tbrf"),
             include_bytes!("../../../tests/released/e73ef3f/simulated.tbrf"),
             include_bytes!("../../../tests/released/7d3f1b4/simulated.tbrf"),
             include_bytes!("../../../tests/released/75f1750/simulated.tbrf"),
@@ -205,6 +222,76 @@ mod tests {
         assert_eq!(other.load(&file), Ok(()));
         assert_eq!(other.place(), one.place());
         assert_eq!(run(&mut other, 9_000), run(&mut one, 9_000));
+    }
+
+    #[test]
+    fn a_flapping_link_keeps_its_phase_when_the_run_is_opened_at_another_date() {
+        let [mut one, mut other, mut healthy] = [stage(), stage(), stage()];
+        (one.begin.unix_ms, other.begin.unix_ms) = (1e12, 2e12 + 777.0);
+        run(&mut one, 2_000);
+        let flapping = model::Flapping::USUAL.since(one.unix_ms() as u64);
+        let links = FaultyLink::around(1, &[2, 3], model::LinkFault::flapping(flapping));
+        one.handle(ToSimulation::Inform(one.live, links, one.conditions()));
+        assert_ne!(run(&mut one, 5_000), run(&mut healthy, 5_000));
+        assert_eq!(other.load(&one.save().expect("a run")), Ok(()));
+        assert_eq!(other.links[0].fault.flapping, Some(flapping.since(2_000)));
+        assert_eq!(run(&mut other, 12_000), run(&mut one, 12_000));
+    }
+
+    /// Lets the leader's disk hang in the middle of a write, and says whether that node still leads five seconds later.
+    fn stays_on_a_hung_disk(stage: &mut Stage) -> bool {
+        run(stage, 3_000);
+        let old = leader(stage).expect("a leader");
+        let hung = model::DiskFault::delay(model::DiskFault::HANG_MS);
+        stage.act(Act::Call(old, NodeCall::Do(NodeCommand::Disk(hung))));
+        let request = Request {
+            id: 1,
+            ask: Ask::ChangeMembership(vec![MemberChange::AddLearner(9)]),
+        };
+        let envelope = Envelope {
+            cluster: IDENTITY,
+            from: Address::Client(1),
+            body: Body::Requests(vec![request]),
+        };
+        stage.act(Act::Send {
+            to: old,
+            envelope: envelope.encode(),
+        });
+        run(stage, 8_000);
+        leader(stage) == Some(old)
+    }
+
+    #[test]
+    fn the_handover_follows_the_setting_the_rules_and_the_edition() {
+        for (disk_handover, rules, edition, stays) in [
+            (false, Rules::PRODUCTION, 7, true),
+            (true, Rules::PRODUCTION, 7, false),
+            (true, Rules::PAPER, 7, true),
+            (true, Rules::PAPER, 6, false),
+        ] {
+            let mut one = stage();
+            one.begin_again(Start {
+                disk_handover,
+                rules,
+                edition,
+                ..one.begin.start.clone()
+            });
+            assert_eq!(
+                stays_on_a_hung_disk(&mut one),
+                stays,
+                "{disk_handover} {rules:?} {edition}"
+            );
+            assert_eq!(stage().load(&one.save().expect("a run")), Ok(()));
+        }
+    }
+
+    #[test]
+    fn a_run_of_version_5_has_the_handover() {
+        let file = include_bytes!("../../../tests/released/944a580c/simulated.tbrf");
+        assert_eq!(file[frame::VERSION_OFFSET], 5);
+        let mut one = stage();
+        assert_eq!(one.load(file), Ok(()));
+        assert!(one.begin.start.disk_handover && one.conditions().disk_handover);
     }
 
     #[test]

@@ -57,6 +57,9 @@ pub struct Stage {
     /// What a scenario's checks have found.
     pub(super) failure: String,
     pub(super) live: Live,
+    /// As the page has set it. A scenario begins with its own choice instead.
+    pub(super) disk_handover: bool,
+    /// The links that people have changed. Their times are virtual, because a saved run is opened at another date.
     pub(super) links: Vec<FaultyLink>,
     /// The nodes that people have stopped, not crashed.
     pub(super) stopped: BTreeSet<NodeId>,
@@ -94,6 +97,7 @@ impl Stage {
         let mut stage = Self {
             world: world(&begin.start),
             live: begin.start.live,
+            disk_handover: begin.start.disk_handover,
             director: None,
             failure: String::new(),
             begin,
@@ -137,6 +141,7 @@ impl Stage {
         self.set_conditions(Conditions {
             rules: start.rules,
             tick_ms: start.tick_ms,
+            disk_handover: start.disk_handover,
         });
         let start = &self.begin.start;
         if !start.disks.is_empty() {
@@ -173,6 +178,7 @@ impl Stage {
             director: None,
             failure: String::new(),
             live: self.begin.start.live,
+            disk_handover: self.begin.start.disk_handover,
             links: Vec::new(),
             stopped: BTreeSet::new(),
             steps: BTreeMap::new(),
@@ -193,6 +199,7 @@ impl Stage {
         swap(&mut self.director, &mut scene.director);
         swap(&mut self.failure, &mut scene.failure);
         swap(&mut self.live, &mut scene.live);
+        swap(&mut self.disk_handover, &mut scene.disk_handover);
         swap(&mut self.links, &mut scene.links);
         swap(&mut self.stopped, &mut scene.stopped);
         swap(&mut self.steps, &mut scene.steps);
@@ -249,6 +256,7 @@ impl Stage {
             ToSimulation::Meddle(event, how) => self.act(Act::Meddle(event, how)),
             ToSimulation::ExpireTimer(id) => self.act(Act::ExpireTimer(id)),
             ToSimulation::Inform(live, links, conditions) => {
+                let links = shifted(links, -self.begin.unix_ms);
                 if conditions != self.conditions() {
                     self.act(Act::Conditions(conditions));
                 }
@@ -267,6 +275,7 @@ impl Stage {
             ..Default::default()
         };
         self.begin_again(Start {
+            disk_handover: self.disk_handover,
             rules: Rules::PAPER,
             logs,
             leaders: Vec::new(),
@@ -534,12 +543,24 @@ pub(super) fn origin_of(live: &Live) -> Origin {
     }
 }
 
+/// Moves the phases of the flapping links, to convert between virtual time and the page's clock.
+pub(super) fn shifted(mut links: Vec<FaultyLink>, by_ms: f64) -> Vec<FaultyLink> {
+    for flapping in links
+        .iter_mut()
+        .filter_map(|link| link.fault.flapping.as_mut())
+    {
+        flapping.since_ms = flapping.since_ms.saturating_add_signed(by_ms as i64);
+    }
+    links
+}
+
 pub(super) fn fault_of(link: &FaultyLink) -> ((NodeId, NodeId), LinkFault) {
     let fault = LinkFault {
         loss_pct: link.fault.loss_pct as u32,
         duplicate_pct: link.fault.duplicate_pct as u32,
         delay_ms: link.fault.delay_ms as u64,
         jitter_ms: link.fault.jitter_ms as u64,
+        flapping: link.fault.flapping,
     };
     ((link.from, link.to), fault)
 }
@@ -557,6 +578,7 @@ pub mod tests {
             speed: 1.0,
             plays: true,
             start: Start {
+                disk_handover: false,
                 rules: Rules::default(),
                 logs: String::new(),
                 leaders: Vec::new(),
@@ -575,7 +597,7 @@ pub mod tests {
         })
     }
 
-    fn leader(stage: &Stage) -> Option<NodeId> {
+    pub fn leader(stage: &Stage) -> Option<NodeId> {
         let nodes = stage.world.hosts.values().filter_map(|host| host.node());
         let leads = nodes.filter(|node| node.is_leader());
         leads.max_by_key(|node| node.term()).map(|node| node.id())

@@ -270,7 +270,7 @@ impl Stage {
             last: last.into_values().collect(),
             conditions: self.conditions(),
             live: self.live,
-            links: self.links.clone(),
+            links: super::stage::shifted(self.links.clone(), self.begin.unix_ms),
             nodes: hosts().map(|it| it.id).collect(),
             down: down.map(|it| it.id).collect(),
             removed: hosts().map(|it| it.id).filter(is_removed).collect(),

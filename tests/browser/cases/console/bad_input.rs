@@ -78,6 +78,9 @@ pub async fn bad_calls(case: &Case) -> Result<()> {
         ("tabraft.link(1, 2, { lossPct: 'some' })", "BAD_ARGUMENT"),
         ("tabraft.link(1, 2, { lossPct: 101 })", "BAD_ARGUMENT"),
         ("tabraft.link(1, 2, { delayMs: -5 })", "BAD_ARGUMENT"),
+        ("tabraft.link(1, 2, { flapping: true })", "BAD_ARGUMENT"),
+        ("tabraft.flap(1, { upMs: 0 })", "BAD_ARGUMENT"),
+        ("tabraft.flap(9)", "NO_SUCH_NODE"),
         ("tabraft.start(1)", "ALREADY_RUNNING"),
     ];
     let mut different = vec![];

@@ -69,6 +69,7 @@ pub async fn each_fault_is_measured(case: &Case) -> Result<()> {
         ("cut", 300),
         ("deaf", 600),
         ("link", 0),
+        ("flap", 300),
         ("slow-disk", 150),
         ("hung-disk", 1_500),
     ] {

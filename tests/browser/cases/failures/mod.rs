@@ -3,6 +3,7 @@
 pub mod crashes;
 pub mod endurance;
 pub mod fencing;
+pub mod flapping;
 pub mod measure;
 pub mod members;
 pub mod nemesis;
@@ -78,6 +79,7 @@ pub const CASES: &[Entry] = &[
     entry!(NONE of CHROMIUM, endurance::pictures_of_endurance),
     entry!(CHROMIUM, partitions::applied_once).quick(),
     entry!(CHROMIUM, partitions::paused_leader),
+    entry!(CHROMIUM, flapping::a_flapping_follower_deposes_leaders).waiting(),
     entry!(CHROMIUM, members::hopeless_transfers_are_refused),
     // Its six tabs answer too few operations on one core.
     entry!(CHROMIUM, nemesis::nemesis).alone(),

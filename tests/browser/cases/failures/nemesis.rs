@@ -31,13 +31,15 @@ enum Fault {
     CutLeaderOff,
     OneWay,
     DropAndDelay,
+    Flap,
     SlowDisk,
+    HangLeadersDisk,
     RemoveAndAdd,
     ReloadTab,
     Transfer,
 }
 
-const FAULTS: [Fault; 13] = [
+const FAULTS: [Fault; 15] = [
     Fault::TerminateWorker,
     Fault::KillHost,
     Fault::KillClient,
@@ -47,7 +49,9 @@ const FAULTS: [Fault; 13] = [
     Fault::CutLeaderOff,
     Fault::OneWay,
     Fault::DropAndDelay,
+    Fault::Flap,
     Fault::SlowDisk,
+    Fault::HangLeadersDisk,
     Fault::RemoveAndAdd,
     Fault::ReloadTab,
     Fault::Transfer,
@@ -150,7 +154,11 @@ impl<'a> Run<'a> {
             }
         }
         // Sleep, because there is no condition to wait for. What matters happens in the meantime.
-        let while_ms = self.rng.u64(300..2_500);
+        let mut while_ms = self.rng.u64(300..2_500);
+        if faults.contains(&Fault::HangLeadersDisk) {
+            // A handover begins only after this time.
+            while_ms += 2_000;
+        }
         tokio::time::sleep(Duration::from_millis(while_ms)).await;
         self.relent().await?;
         self.operator.healthy(NODES as usize).await?;
@@ -210,6 +218,19 @@ impl<'a> Run<'a> {
                     }
                 }
                 Ok(struck)
+            }
+            Fault::Flap => {
+                let times =
+                    json!({ "downMs": self.rng.u64(50..1_200), "upMs": self.rng.u64(50..600) });
+                self.tolerant("flap", json!([id, times])).await
+            }
+            Fault::HangLeadersDisk => {
+                // The first time with the handover, the next time without it, and so on.
+                let hands_over = self.counts.get(&fault).is_none_or(|count| count % 2 == 0);
+                self.tolerant("configure", json!([{ "diskHandover": hands_over }]))
+                    .await?;
+                self.tolerant("disk", json!([leader, { "delayMs": 60_000 }]))
+                    .await
             }
             Fault::SlowDisk => {
                 let slow = json!([id, { "delayMs": 200 }]);

@@ -31,8 +31,11 @@ pub async fn the_real_cluster_keeps_running(case: &Case) -> Result<()> {
     tab.execute(write_after_click).await?;
 
     let copy = open_copy(case, &tab).await?;
-    copy.claims("copy-note", "[Succession, Salvage, LinkFaults]")
-        .await?;
+    copy.claims(
+        "copy-note",
+        "[Succession, Salvage, DiskHandover, LinkFaults]",
+    )
+    .await?;
     copy.says("copy-note", "Ordinary servers").await?;
     copy.says(&format!("map-role-{leader}"), "leader").await?;
     copy.picture("copy").await?;

@@ -33,7 +33,7 @@ pub async fn slow_and_hung_disks(case: &Case) -> Result<()> {
     tab.call("put", json!(["c", "1", patient])).await?;
     tab.leader_other_than(&[leader]).await?;
     tab.ensure_value("b", "1").await?;
-    Ok(())
+    crate::views::results::has_row(&tab, "is_disk_handover: true").await
 }
 
 /// One of two voters is removed and ends. The other one crashes before it has stored the removal, but becomes

@@ -1,6 +1,8 @@
 //! Faults of links and disks that users cause on purpose.
 
 use serde::{Deserialize, Serialize};
+pub use tabraft::sim::flapping::Flapping;
+use tabraft::sim::network::Network;
 
 /// Faults of a one-way link between two nodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -10,6 +12,8 @@ pub struct LinkFault {
     pub duplicate_pct: f64,
     pub delay_ms: f64,
     pub jitter_ms: f64,
+    /// While such a link is down, it loses everything. While it is up, the other fields apply.
+    pub flapping: Option<Flapping>,
 }
 
 impl LinkFault {
@@ -19,10 +23,49 @@ impl LinkFault {
         duplicate_pct: 0.0,
         delay_ms: 0.0,
         jitter_ms: 0.0,
+        flapping: None,
     };
 
+    /// A link that flaps, and has no other fault.
+    pub fn flapping(flapping: Flapping) -> Self {
+        Self {
+            flapping: Some(flapping),
+            ..Self::default()
+        }
+    }
+
+    /// Whether the link loses everything until it is repaired. A flapping link doesn't.
     pub fn is_cut(&self) -> bool {
         self.loss_pct >= 100.0
+    }
+
+    /// Whether the link comes and goes. One that is cut never comes.
+    pub fn flaps(&self) -> bool {
+        self.flapping.is_some() && !self.is_cut()
+    }
+
+    /// Whether the link loses everything that is sent at this time of the cluster's clock.
+    pub fn is_down_at(&self, at_ms: f64) -> bool {
+        self.is_cut() || self.flapping.is_some_and(|it| it.is_down_at(at_ms))
+    }
+
+    /// What the link does at this time of the cluster's clock, as a fault that doesn't flap.
+    pub fn at(self, at_ms: f64) -> Self {
+        if self.flaps() && self.is_down_at(at_ms) {
+            return Self::CUT;
+        }
+        Self {
+            flapping: None,
+            ..self
+        }
+    }
+
+    /// The fault as somebody has asked for it, before a link gave it a phase.
+    pub fn without_phase(self) -> Self {
+        Self {
+            flapping: self.flapping.map(|it| it.since(0)),
+            ..self
+        }
     }
 
     /// This fault of one link, with the delay and the loss of `all` links where it has none.
@@ -45,6 +88,73 @@ pub struct FaultyLink {
 }
 
 impl FaultyLink {
+    /// Both directions between a node and each of the other `nodes`, all with this fault.
+    pub fn around(id: u64, nodes: &[u64], fault: LinkFault) -> Vec<Self> {
+        let others = nodes.iter().filter(|other| **other != id);
+        others
+            .flat_map(|&other| [(id, other), (other, id)])
+            .map(|(from, to)| Self { from, to, fault })
+            .collect()
+    }
+
+    /// The links that the simulator's strikes have cut, or let flap, in virtual time. A strike may also cut a node off from
+    /// itself, which has no effect.
+    pub fn of_network(network: &Network) -> Vec<Self> {
+        let flapping = network.flapping.iter();
+        let mut links = Vec::from_iter(flapping.map(|(&(from, to), flapping)| Self {
+            from,
+            to,
+            fault: LinkFault::flapping(*flapping),
+        }));
+        let cuts = network.cuts().filter(|(from, to)| from != to);
+        Self::overlay(
+            &mut links,
+            cuts.map(|(from, to)| Self {
+                from,
+                to,
+                fault: LinkFault::CUT,
+            }),
+        );
+        links
+    }
+
+    /// Adds the `others` to the `links`, in place of those with the same direction.
+    pub fn overlay(links: &mut Vec<Self>, others: impl IntoIterator<Item = Self>) {
+        for other in others {
+            links.retain(|link| (link.from, link.to) != (other.from, other.to));
+            links.push(other);
+        }
+    }
+
+    /// The node whose links to all other `members` flap in both directions. `None` if any other link flaps too, and for a pair,
+    /// where that is true of both.
+    pub fn flapping_node(links: &[Self], members: &[u64]) -> Option<u64> {
+        let flapping = || {
+            let between_members =
+                |link: &&Self| members.contains(&link.from) && members.contains(&link.to);
+            links
+                .iter()
+                .filter(between_members)
+                .filter(|link| link.fault.flaps())
+        };
+        let is_hub = |id: &u64| flapping().all(|link| link.from == *id || link.to == *id);
+        let are_all = members.len() > 2 && flapping().count() == 2 * (members.len() - 1);
+        members.iter().copied().find(is_hub).filter(|_| are_all)
+    }
+
+    /// Sets the phase of the `new` links that flap. They go down at `now_ms`, unless one of the `old` links flaps with the same
+    /// times. Then they follow that link, so that two directions agree even if they are set one after the other.
+    pub fn start_flapping(new: &mut [Self], old: &[Self], now_ms: f64) {
+        for flapping in new
+            .iter_mut()
+            .filter_map(|link| link.fault.flapping.as_mut())
+        {
+            let mut running = old.iter().filter_map(|link| link.fault.flapping);
+            let same = running.find(|it| it.since(0) == flapping.since(0));
+            *flapping = same.unwrap_or(flapping.since(now_ms as u64));
+        }
+    }
+
     /// The list that nodes get, and that simulated runs save. What `all` links have is in it as a link from 0 to 0.
     pub fn join(mut single: Vec<Self>, all: LinkFault) -> Vec<Self> {
         single.extend((all != LinkFault::default()).then_some(Self {
@@ -75,6 +185,27 @@ impl FaultyLink {
         };
         find((from, to)).over(find((0, 0)))
     }
+}
+
+/// Reads a list of links from a file that is older than flapping: a recording up to version 8, or a simulation up to version 5.
+///
+/// # Errors
+/// Those of the deserializer.
+pub fn links_without_flapping<'de, D: serde::Deserializer<'de>>(
+    from: D,
+) -> Result<Vec<FaultyLink>, D::Error> {
+    let old = Vec::<(u64, u64, [f64; 4])>::deserialize(from)?;
+    let link = |(from, to, [loss_pct, duplicate_pct, delay_ms, jitter_ms]): (_, _, [f64; 4])| {
+        let fault = LinkFault {
+            loss_pct,
+            duplicate_pct,
+            delay_ms,
+            jitter_ms,
+            flapping: None,
+        };
+        FaultyLink { from, to, fault }
+    };
+    Ok(old.into_iter().map(link).collect())
 }
 
 /// Injected faults of a node's disk.
@@ -133,4 +264,19 @@ pub enum Stored {
 pub enum Place {
     Last,
     Middle,
+}
+
+#[test]
+fn links_with_the_same_times_flap_together() {
+    let usual = LinkFault::flapping(Flapping::USUAL);
+    let mut first = FaultyLink::around(3, &[1, 3], usual);
+    FaultyLink::start_flapping(&mut first, &[], 1_000.0);
+    let mut later = FaultyLink::around(3, &[2, 3], usual);
+    later[1].fault = LinkFault::flapping(Flapping::new(2_000, 500));
+    FaultyLink::start_flapping(&mut later, &first, 1_700.0);
+    let since = |link: &FaultyLink| link.fault.flapping.map(|it| it.since_ms);
+    assert_eq!(
+        Vec::from_iter(first.iter().chain(&later).filter_map(since)),
+        [1_000, 1_000, 1_000, 1_700]
+    );
 }

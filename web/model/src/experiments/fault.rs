@@ -36,6 +36,8 @@ pub enum Fault {
     Deaf,
     /// One of its links is cut, but it still reaches a majority.
     Link,
+    /// It reaches a majority only while its flapping links are up.
+    Flap,
     SlowDisk,
     HungDisk,
     /// Only a person can cause this one.
@@ -44,7 +46,7 @@ pub enum Fault {
 
 impl Fault {
     /// Those that the page can cause.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::None,
         Self::Crash,
         Self::Stop,
@@ -52,6 +54,7 @@ impl Fault {
         Self::Cut,
         Self::Deaf,
         Self::Link,
+        Self::Flap,
         Self::SlowDisk,
         Self::HungDisk,
     ];
@@ -66,6 +69,7 @@ impl Fault {
             Self::Cut => "cut",
             Self::Deaf => "deaf",
             Self::Link => "link",
+            Self::Flap => "flap",
             Self::SlowDisk => "slow-disk",
             Self::HungDisk => "hung-disk",
             Self::ClosedTab => "closed-tab",
@@ -73,7 +77,7 @@ impl Fault {
     }
 
     pub fn cuts_links(self) -> bool {
-        matches!(self, Self::Cut | Self::Deaf | Self::Link)
+        matches!(self, Self::Cut | Self::Deaf | Self::Link | Self::Flap)
     }
 
     pub fn ends_node(self) -> bool {
@@ -88,7 +92,14 @@ impl Fault {
                 .iter()
                 .any(|link| (link.from, link.to) == (from, to) && link.fault.is_cut())
         };
+        let is_steady =
+            |from, to| works(from, to) && !FaultyLink::in_force(links, from, to).flaps();
         let fault = |node: &NodeStatus| {
+            let steady =
+                status.ids(|other| is_steady(node.id, other.id) && is_steady(other.id, node.id));
+            let flaps = links
+                .iter()
+                .any(|link| link.fault.flaps() && [link.from, link.to].contains(&node.id));
             let hears = quorum.is_majority(&status.ids(|other| works(other.id, node.id)));
             let is_heard = quorum.is_majority(&status.ids(|other| works(node.id, other.id)));
             Some(match (node.state, node.disk_fault.kind()) {
@@ -96,6 +107,7 @@ impl Fault {
                 (State::Paused, _) => Self::Pause,
                 _ if !is_heard => Self::Cut,
                 _ if !hears => Self::Deaf,
+                _ if flaps && !quorum.is_majority(&steady) => Self::Flap,
                 (_, Some(DiskFaultKind::Hung)) => Self::HungDisk,
                 (_, Some(DiskFaultKind::Slow)) => Self::SlowDisk,
                 _ => return None,
@@ -172,7 +184,7 @@ impl Target {
     pub fn cuts(&self, &FaultyLink { from, to, .. }: &FaultyLink) -> bool {
         let has_end = |id| from == id || to == id;
         match self.failure.fault {
-            Fault::Cut => has_end(self.node),
+            Fault::Cut | Fault::Flap => has_end(self.node),
             Fault::Deaf => to == self.node,
             Fault::Link => has_end(self.node) && has_end(self.leader),
             _ => false,

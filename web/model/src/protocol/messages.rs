@@ -26,7 +26,7 @@ use crate::worker::inside::{DiskPage, DiskQuery, Memory};
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both
 /// must come from the same build, but a cached worker can be older than its page.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+19");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+20");
 
 /// Everything that a worker needs to host a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -182,7 +182,7 @@ pub struct TabEnvelope {
 }
 
 /// The version of the messages between tabs. `tests/core/protocol.rs` fails if they change and this doesn't.
-pub const TAB_PROTOCOL: u32 = 22;
+pub const TAB_PROTOCOL: u32 = 23;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {

@@ -40,6 +40,8 @@ pub struct Beginning {
 /// Everything that determines a run, except for what people do. New fields come first: see `sharing.rs` of the simulation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Start {
+    /// The setting of that name. A scenario chooses its own.
+    pub disk_handover: bool,
     /// The copied nodes that campaign on, with a new term or with a pre-vote.
     pub candidates: Vec<u64>,
     pub precandidates: Vec<u64>,
@@ -137,8 +139,8 @@ pub struct Moment {
     pub speed: f64,
     /// The nodes that are running or paused.
     pub running: Vec<u64>,
-    /// Links that a scenario has cut, as pairs of sender and receiver.
-    pub cuts: Vec<(u64, u64)>,
+    /// The links that a scenario has cut, or lets flap.
+    pub scenario_links: Vec<FaultyLink>,
     /// What the last step did. Empty while time passes.
     pub step: String,
     /// How many commands about time were carried out.

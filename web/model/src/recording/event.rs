@@ -98,6 +98,7 @@ pub enum Occurrence {
     },
     Links {
         cut: u64,
+        flapping: u64,
         impaired: u64,
     },
     /// Settings and their new values.
@@ -199,8 +200,13 @@ impl Occurrence {
     /// Says how many links are faulty.
     pub fn links(faults: &[FaultyLink]) -> Self {
         let cut = faults.iter().filter(|link| link.fault.is_cut()).count() as u64;
-        let impaired = faults.len() as u64 - cut;
-        Self::Links { cut, impaired }
+        let flapping = faults.iter().filter(|link| link.fault.flaps()).count() as u64;
+        let impaired = faults.len() as u64 - cut - flapping;
+        Self::Links {
+            cut,
+            flapping,
+            impaired,
+        }
     }
 
     fn kind(&self) -> EventKind {
@@ -373,16 +379,11 @@ impl Occurrence {
                 };
                 format!("One bit of node {node}'s {what} {at} was flipped.")
             }
-            Self::Links { cut, impaired } => match (cut, impaired) {
-                (0, 0) => "All links work.".to_owned(),
-                (1, 0) => "A one-way link is cut.".to_owned(),
-                (0, 1) => "A one-way link is slow or unreliable.".to_owned(),
-                (cut, 0) => format!("{cut} one-way links are cut."),
-                (0, impaired) => format!("{impaired} one-way links are slow or unreliable."),
-                (cut, impaired) => {
-                    format!("{cut} one-way links are cut, and {impaired} slow or unreliable.")
-                }
-            },
+            Self::Links {
+                cut,
+                flapping,
+                impaired,
+            } => links_sentence(*cut, *flapping, *impaired),
             Self::Configured(changes) => {
                 let changes = changes
                     .iter()
@@ -404,6 +405,23 @@ impl Occurrence {
             Self::Problem(error) => error.message.clone(),
         }
     }
+}
+
+fn links_sentence(cut: u64, flapping: u64, impaired: u64) -> String {
+    let kinds = [
+        (cut, "cut"),
+        (flapping, "flapping"),
+        (impaired, "slow or unreliable"),
+    ];
+    let mut kinds = kinds.into_iter().filter(|(count, _)| *count > 0);
+    let first = match kinds.next() {
+        None => return "All links work.".to_owned(),
+        Some((1, kind)) => format!("A one-way link is {kind}"),
+        Some((count, kind)) => format!("{count} one-way links are {kind}"),
+    };
+    kinds.fold(first, |text, (count, kind)| {
+        format!("{text}, and {count} {kind}")
+    }) + "."
 }
 
 fn disk_sentence(node: u64, fault: &DiskFault) -> String {
@@ -479,6 +497,7 @@ mod tests {
             (
                 Occurrence::Links {
                     cut: 2,
+                    flapping: 0,
                     impaired: 1,
                 },
                 "link",

@@ -59,6 +59,8 @@ pub enum Detail {
     Wrote(DiskWrite),
     /// What it found when it [started](What::Started).
     Recovered(Recovery),
+    /// It has [sent](What::Sent) this request to take over because its disk hung.
+    DiskHandover,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]

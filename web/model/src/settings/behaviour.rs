@@ -110,12 +110,14 @@ impl Settings {
                 succession: false,
                 salvage: false,
                 revive: Revive::Manual,
+                disk_handover: false,
                 ..Self::default()
             },
             Behaviour::Tabs => Self::default(),
         };
         Change::to(&settings).only(|name| {
-            ["succession", "revive"].contains(&name) || name == "salvage" && self.offers(name)
+            ["succession", "revive", "disk_handover"].contains(&name)
+                || name == "salvage" && self.offers(name)
         })
     }
 }

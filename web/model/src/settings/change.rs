@@ -27,6 +27,7 @@ pub struct Live {
 pub struct Conditions {
     pub rules: Rules,
     pub tick_ms: u32,
+    pub disk_handover: bool,
 }
 
 /// Settings to change, with their new values: the names and values are those of the URL.
@@ -234,7 +235,7 @@ mod tests {
 
     /// All settings that can change.
     const ALL: &str = r#"{ "snapshotEntries": 20, "snapshotBytes": 4096, "catchupEntries": 7, "salvage": false,
-        "succession": false, "revive": "all", "sitOutTicks": 11, "stepDownTicks": 12, "reopenTicks": 13,
+        "succession": false, "revive": "all", "diskHandover": false, "sitOutTicks": 11, "stepDownTicks": 12, "reopenTicks": 13,
         "tickMs": 20, "rules": "paper", "preVote": "on", "checkQuorum": "off", "linkDelayMs": 40.0, "linkLossPct": 0.5 }"#;
 
     #[test]

@@ -3,7 +3,7 @@
 use super::Setting;
 
 /// The name of each setting in the URL, its label, and its explanation.
-const TABLE: [(&str, &str, &str); 19] = [
+const TABLE: [(&str, &str, &str); 20] = [
     (
         "cluster",
         "Cluster name",
@@ -34,6 +34,11 @@ const TABLE: [(&str, &str, &str); 19] = [
         "check_quorum",
         "Check quorum",
         "A leader steps down when a majority stops answering. Without it, a cut-off leader keeps acting as one.",
+    ),
+    (
+        "disk_handover",
+        "Handover on a slow disk",
+        "A leader whose disk write hangs for four election timeouts passes on the lead. Without it, writes wait for that disk.",
     ),
     (
         "succession",

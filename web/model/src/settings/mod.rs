@@ -24,6 +24,7 @@ use tabraft::planted::Bug;
 use tabraft::sim::copies::VolatileState;
 
 pub use self::behaviour::Behaviour;
+pub(crate) use self::rules::FLAP_TIMEOUTS;
 pub use self::rules::{RULE_NAMES, SlowLinks};
 pub use self::table::{ALL, Setting, Values};
 use self::uncopied::Uncopied;
@@ -170,6 +171,8 @@ pub struct Settings {
     pub salvage: bool,
     pub succession: bool,
     pub revive: Revive,
+    /// Whether a leader whose disk hangs transfers leadership. Nodes with the paper's rules ignore it.
+    pub disk_handover: bool,
     /// After a sleep of this many ticks, a node is closed and reopened from its disk.
     pub reopen_ticks: u64,
     /// See [`Settings::rules`].
@@ -208,6 +211,7 @@ impl Default for Settings {
             salvage: true,
             succession: true,
             revive: Revive::Auto,
+            disk_handover: true,
             reopen_ticks: 1_200,
             is_paper: false,
             pre_vote: None,
@@ -277,6 +281,7 @@ impl Settings {
             // elections.
             settings.succession = false;
             settings.salvage = false;
+            settings.disk_handover = false;
         }
         let for_simulation = target::for_simulation(&parameters);
         for (name, value) in parameters {

@@ -4,12 +4,15 @@ use serde::{Deserialize, Serialize};
 use tabraft::node::{ELECTION_TICKS, Rules};
 
 use super::{Engine, Revive, Settings};
+use crate::Flapping;
 use crate::settings::change::{Change, Conditions};
 
 /// The settings on which all nodes of a cluster agree, even if only one tab's URL names them.
 pub const RULE_NAMES: [&str; 3] = ["rules", "pre_vote", "check_quorum"];
 /// Real nodes with the paper's rules time out after 2 to 4 seconds, so that people can act in between.
 const PAPER_TICK_MS: u64 = 200;
+/// The time down of [`Settings::flapping`], and its time up, in shortest election timeouts.
+pub(crate) const FLAP_TIMEOUTS: u32 = 4;
 
 /// A round trip between two nodes takes at least the shortest election timeout.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -34,6 +37,12 @@ impl Settings {
     /// The shortest election timeout.
     pub fn timeout_ms(&self) -> u64 {
         self.tick_ms * ELECTION_TICKS as u64
+    }
+
+    /// A flapping whose time down outlasts every election timeout, so that the nodes notice it. By default, it is [`Flapping::USUAL`].
+    pub fn flapping(&self) -> Flapping {
+        let phase_ms = FLAP_TIMEOUTS * self.timeout_ms() as u32;
+        Flapping::new(phase_ms, phase_ms)
     }
 
     pub fn slow_links(&self, voters: usize) -> Option<SlowLinks> {
@@ -77,16 +86,25 @@ impl Settings {
         Conditions {
             rules: self.rules(),
             tick_ms: self.tick_ms as u32,
+            disk_handover: self.disk_handover,
         }
     }
 
-    pub fn with_conditions(self, Conditions { rules, tick_ms }: Conditions) -> Self {
+    pub fn with_conditions(
+        self,
+        Conditions {
+            rules,
+            tick_ms,
+            disk_handover,
+        }: Conditions,
+    ) -> Self {
         let unusual = |is_on: bool| (is_on == rules.is_paper).then_some(is_on);
         Self {
             is_paper: rules.is_paper,
             pre_vote: unusual(rules.pre_vote),
             check_quorum: unusual(rules.check_quorum),
             tick_ms: tick_ms.into(),
+            disk_handover,
             ..self
         }
     }

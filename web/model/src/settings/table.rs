@@ -47,7 +47,7 @@ const AUTO: [(&str, Option<bool>); 3] = [("auto", None), ("on", Some(true)), ("o
 /// The maximum is half a day with the longest tick.
 const PAUSE_TICKS: Bounds = 2..=43_200;
 
-pub static ALL: [Setting; 19] = [
+pub static ALL: [Setting; 20] = [
     Setting {
         name: "cluster",
         is_live: false,
@@ -120,6 +120,11 @@ pub static ALL: [Setting; 19] = [
         name: "revive",
         is_live: true,
         values: Values::Revive((|s| &s.revive, |s| &mut s.revive)),
+    },
+    Setting {
+        name: "disk_handover",
+        is_live: true,
+        values: Values::Switch((|s| &s.disk_handover, |s| &mut s.disk_handover)),
     },
     Setting {
         name: "sit_out_ticks",

@@ -66,6 +66,7 @@ fn good_parameters_are_taken() {
         salvage: false,
         succession: true,
         revive: Revive::All,
+        disk_handover: true,
         reopen_ticks: 43_200,
         measure: None,
         experiment: Some("leader-crash".into()),
@@ -260,6 +261,7 @@ fn what_is_unusual_can_be_read_back() {
         salvage: false,
         succession: false,
         revive: Revive::Manual,
+        disk_handover: false,
         reopen_ticks: 77,
         ..Settings::default()
     };

@@ -8,6 +8,7 @@ pub enum Uncopied {
     Succession,
     Salvage,
     Revival,
+    DiskHandover,
     Archive,
     /// Faults of single links that aren't cuts.
     LinkFaults,
@@ -15,10 +16,11 @@ pub enum Uncopied {
 }
 
 impl Uncopied {
-    const ALL: [Self; 6] = [
+    const ALL: [Self; 7] = [
         Self::Succession,
         Self::Salvage,
         Self::Revival,
+        Self::DiskHandover,
         Self::Archive,
         Self::LinkFaults,
         Self::DiskFaults,
@@ -29,6 +31,7 @@ impl Uncopied {
             Self::Succession => "succession",
             Self::Salvage => "salvage",
             Self::Revival => "revive",
+            Self::DiskHandover => "disk_handover",
             Self::Archive => "archive",
             Self::LinkFaults => "links",
             Self::DiskFaults => "disks",
@@ -43,6 +46,7 @@ pub fn format(settings: &Settings, status: &Status, links: &[FaultyLink]) -> Str
         Uncopied::Succession => settings.live().succession,
         Uncopied::Salvage => settings.live().salvage,
         Uncopied::Revival => settings.revives(status.newest_quorum().voters().len()),
+        Uncopied::DiskHandover => settings.disk_handover && !settings.is_paper,
         Uncopied::Archive => settings.archive,
         Uncopied::LinkFaults => links
             .iter()
@@ -82,10 +86,13 @@ mod tests {
         };
         let (pair, mut three) = (cluster(2).status("", &[]), cluster(3).status("", &[]));
         let cut = [link(LinkFault::CUT)];
-        assert_eq!(format(&settings("?"), &three, &cut), "succession,salvage");
+        assert_eq!(
+            format(&settings("?"), &three, &cut),
+            "succession,salvage,disk_handover"
+        );
         assert_eq!(
             format(&settings("?salvage=off&archive=on"), &pair, &[]),
-            "succession,revive,archive"
+            "succession,revive,disk_handover,archive"
         );
         assert_eq!(format(&settings("?rules=paper"), &pair, &[]), "");
 

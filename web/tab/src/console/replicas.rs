@@ -49,6 +49,9 @@ pub fn install(api: &Api) {
     api.add_for_nodes("partition", |me, args| async move {
         done(me.links.partition(args.groups(0)?).await)
     });
+    api.add_for_nodes("flap", |me, args| async move {
+        done(me.links.flap(args.node(0, "id")?, args.flapping(1)?).await)
+    });
     api.add_for_nodes("heal", |me, _| async move { done(me.links.heal().await) });
     let kind = api.cluster.kind;
     api.add_for_nodes("links", move |_, _| async move { plain(&kind.faults()) });

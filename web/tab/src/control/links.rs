@@ -1,15 +1,15 @@
-//! Makes links between nodes slow or lossy, cuts them, and heals them.
+//! Makes links between nodes slow or lossy, cuts them, lets them flap, and heals them.
 
 use super::nodes::Nodes;
 use super::peers::Peers;
 use crate::page::reload;
-use browser::clock::wall_ms;
+use browser::clock::{cluster_ms, wall_ms};
 use model::protocol::messages::TabMessage;
 use model::recording::event::Occurrence;
 use model::recording::message::CLIENT;
 use model::recording::point::{Point, What};
 use model::settings::merged;
-use model::{ApiError, FaultyLink, LinkFault, Update};
+use model::{ApiError, FaultyLink, Flapping, LinkFault, Update};
 
 /// Its calls return once every running node knows of the change.
 #[derive(Clone, Copy)]
@@ -41,11 +41,21 @@ impl Links {
         self.change(links, true).await
     }
 
+    /// Lets all links of a node flap, in both directions. That replaces their other faults.
+    pub async fn flap(self, id: u64, flapping: Flapping) -> Result<(), ApiError> {
+        self.peers.connected().await?;
+        self.peers.state().check_listed(id)?;
+        let nodes = Vec::from_iter(self.peers.state().listed());
+        let links = FaultyLink::around(id, &nodes, LinkFault::flapping(flapping));
+        self.change(links, false).await
+    }
+
     pub async fn heal(self) -> Result<(), ApiError> {
         self.change(Vec::new(), true).await
     }
 
-    /// Sets the faults of some directions. `LinkFault::default()` makes one work again.
+    /// Sets the faults of some directions. `LinkFault::default()` makes one work again. A link that flaps gets its
+    /// [phase](FaultyLink::start_flapping) here.
     pub async fn set(self, links: Vec<FaultyLink>) -> Result<(), ApiError> {
         self.peers.connected().await?;
         for id in links.iter().flat_map(|link| [link.from, link.to]) {
@@ -54,9 +64,10 @@ impl Links {
         self.change(links, false).await
     }
 
-    async fn change(self, faults: Vec<FaultyLink>, heals_others: bool) -> Result<(), ApiError> {
+    async fn change(self, mut faults: Vec<FaultyLink>, heals_others: bool) -> Result<(), ApiError> {
         let tab = &self.peers.connected().await?.tabs.tab;
         let mut links = self.peers.links.borrow().clone();
+        FaultyLink::start_flapping(&mut faults, &links.faults(), cluster_ms());
         let stamp = merged::stamp(wall_ms(), links.newest(), tab);
         if heals_others {
             links.set_all(&stamp, faults);

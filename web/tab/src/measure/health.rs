@@ -51,6 +51,9 @@ pub fn check_no_fault(control: &Control) -> Result<(), ApiError> {
     if links(control).iter().any(|link| link.fault.is_cut()) {
         return Err(conflict("A link is cut"));
     }
+    if links(control).iter().any(|link| link.fault.flaps()) {
+        return Err(conflict("A link flaps"));
+    }
     let starting = control.starting();
     for node in control
         .status()

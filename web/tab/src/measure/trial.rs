@@ -177,6 +177,15 @@ async fn inject(control: &Control, target: Target) -> Result<(), ApiError> {
                 .for_each(|link| link.fault = LinkFault::CUT);
             control.links.set(links).await
         }
+        Fault::Flap => {
+            let flapping = control.peers.page.settings().flapping();
+            let mut links = links(control);
+            links.retain(|link| target.cuts(link));
+            for link in &mut links {
+                link.fault.flapping = Some(flapping);
+            }
+            control.links.set(links).await
+        }
         Fault::SlowDisk => {
             control
                 .disks

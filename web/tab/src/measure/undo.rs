@@ -12,7 +12,7 @@ use browser::lock::{self, Mode};
 use model::experiments::fault::Fault;
 use model::experiments::measure::undo::Undo;
 use model::protocol::names;
-use model::{ApiError, CallOptions, DiskFault, FaultyLink};
+use model::{ApiError, CallOptions, DiskFault, FaultyLink, LinkFault};
 use storage::ledger;
 
 const RETRY_MS: u32 = 2_000;
@@ -121,9 +121,14 @@ pub async fn repair(control: &Control, undo: &Undo) -> Result<(), ApiError> {
     peers.query_locks().await;
     let runs = peers.state().is_running(id);
     match fault {
-        Fault::Cut | Fault::Deaf | Fault::Link => {
+        Fault::Cut | Fault::Deaf | Fault::Link | Fault::Flap => {
             let (now, mut links) = (super::health::links(control), undo.links.clone());
-            links.retain(|link| FaultyLink::in_force(&now, link.from, link.to).is_cut());
+            let is_own = if fault == Fault::Flap {
+                LinkFault::flaps
+            } else {
+                LinkFault::is_cut
+            };
+            links.retain(|link| is_own(&FaultyLink::in_force(&now, link.from, link.to)));
             control.links.set(links).await
         }
         Fault::Crash | Fault::Stop => control.nodes.restart_each(&[id]).await,

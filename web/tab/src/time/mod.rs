@@ -160,7 +160,7 @@ impl Time {
                 ),
             );
         }
-        if now.cuts != before.cuts {
+        if now.scenario_links != before.scenario_links {
             self.page.updates.publish(Update::Faults);
         }
     }

@@ -252,11 +252,20 @@ impl History {
         links.cloned().unwrap_or_default()
     }
 
-    /// Whether the link from one node to another is cut at a moment.
+    /// What the faulty links do at that very moment: a flapping one is either cut, or has only its other faults.
+    pub fn links_in_effect(&self, at_ms: f64) -> Vec<FaultyLink> {
+        let in_effect = |link: &FaultyLink| FaultyLink {
+            fault: link.fault.at(at_ms),
+            ..*link
+        };
+        self.faults_at(at_ms).iter().map(in_effect).collect()
+    }
+
+    /// Whether the link from one node to another is cut at a moment, or flaps and is down.
     pub fn is_cut(&self, way: (u64, u64), at_ms: f64) -> bool {
         self.faults_at(at_ms)
             .iter()
-            .any(|link| (link.from, link.to) == way && link.fault.is_cut())
+            .any(|link| (link.from, link.to) == way && link.fault.is_down_at(at_ms))
     }
 
     /// Why a node doesn't run at a moment.

@@ -2,12 +2,15 @@
 //! their words.
 
 use crate::text::number::{self, MS, PERCENT, Units};
-use model::LinkFault;
+use crate::text::time::rhythm;
+use model::{Flapping, LinkFault};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ImpairmentKind {
     Works,
     Cut,
+    /// From the console, such a link can also have the faults below.
+    Flapping,
     Slow,
     Lossy,
     Doubling,
@@ -15,9 +18,10 @@ pub enum ImpairmentKind {
     Mixed,
 }
 
-pub const KINDS: [ImpairmentKind; 6] = [
+pub const KINDS: [ImpairmentKind; 7] = [
     ImpairmentKind::Works,
     ImpairmentKind::Cut,
+    ImpairmentKind::Flapping,
     ImpairmentKind::Slow,
     ImpairmentKind::Lossy,
     ImpairmentKind::Doubling,
@@ -29,6 +33,7 @@ impl ImpairmentKind {
         let late = fault.delay_ms > 0.0 || fault.jitter_ms > 0.0;
         match (late, fault.loss_pct > 0.0, fault.duplicate_pct > 0.0) {
             _ if fault.is_cut() => Self::Cut,
+            _ if fault.flaps() => Self::Flapping,
             (false, false, false) => Self::Works,
             (true, false, false) => Self::Slow,
             (false, true, false) => Self::Lossy,
@@ -42,6 +47,7 @@ impl ImpairmentKind {
         match self {
             Self::Works => "works",
             Self::Cut => "cut",
+            Self::Flapping => "flapping",
             Self::Slow => "slow",
             Self::Lossy => "lossy",
             Self::Doubling => "doubling",
@@ -60,7 +66,13 @@ impl ImpairmentKind {
             Self::Slow => &[Measure::Delay, Measure::Jitter],
             Self::Lossy => &[Measure::Lost],
             Self::Doubling => &[Measure::Doubled],
-            Self::Mixed => &MEASURES,
+            Self::Mixed => &[
+                Measure::Delay,
+                Measure::Jitter,
+                Measure::Lost,
+                Measure::Doubled,
+            ],
+            Self::Flapping => &[Measure::Down, Measure::Up],
         }
     }
 
@@ -74,7 +86,7 @@ impl ImpairmentKind {
         }
         let mut fault = LinkFault::default();
         for measure in self.measures() {
-            *measure.place(&mut fault) = measure.number(&typed(*measure))?;
+            measure.set(&mut fault, measure.number(&typed(*measure))?);
         }
         if self != Self::Works && fault == LinkFault::default() {
             let first = self.measures().first().copied();
@@ -96,13 +108,17 @@ pub enum Measure {
     Jitter,
     Lost,
     Doubled,
+    Down,
+    Up,
 }
 
-pub const MEASURES: [Measure; 4] = [
+pub const MEASURES: [Measure; 6] = [
     Measure::Delay,
     Measure::Jitter,
     Measure::Lost,
     Measure::Doubled,
+    Measure::Down,
+    Measure::Up,
 ];
 
 impl Measure {
@@ -112,12 +128,14 @@ impl Measure {
             Self::Jitter => "Jitter",
             Self::Lost => "Lost",
             Self::Doubled => "Doubled",
+            Self::Down => "Down",
+            Self::Up => "Up",
         }
     }
 
     pub fn unit(self) -> &'static str {
         match self {
-            Self::Delay | Self::Jitter => "ms",
+            Self::Delay | Self::Jitter | Self::Down | Self::Up => "ms",
             Self::Lost | Self::Doubled => "%",
         }
     }
@@ -128,6 +146,8 @@ impl Measure {
             Self::Jitter => "Adds a random delay of up to this much",
             Self::Lost => "How many of 100 messages are lost",
             Self::Doubled => "How many of 100 messages arrive twice",
+            Self::Down => "How long the link loses every message",
+            Self::Up => "How long it then works, before it goes down again",
         }
     }
 
@@ -137,37 +157,54 @@ impl Measure {
             Self::Delay => 200.0,
             Self::Jitter => 0.0,
             Self::Lost | Self::Doubled => 30.0,
+            Self::Down => Flapping::USUAL.down_ms.into(),
+            Self::Up => Flapping::USUAL.up_ms.into(),
         }
     }
 
-    fn most(self) -> u32 {
+    fn bounds(self) -> (u32, u32) {
         match self {
-            Self::Delay | Self::Jitter => 60_000,
-            Self::Lost | Self::Doubled => 100,
+            Self::Delay | Self::Jitter => (0, 60_000),
+            Self::Lost | Self::Doubled => (0, 100),
+            Self::Down | Self::Up => Flapping::PHASE_MS.into_inner(),
         }
     }
 
     fn units(self) -> Units {
         match self {
-            Self::Delay | Self::Jitter => MS,
+            Self::Delay | Self::Jitter | Self::Down | Self::Up => MS,
             Self::Lost | Self::Doubled => PERCENT,
         }
     }
 
-    fn place(self, fault: &mut LinkFault) -> &mut f64 {
+    fn get(self, fault: &LinkFault) -> f64 {
         match self {
-            Self::Delay => &mut fault.delay_ms,
-            Self::Jitter => &mut fault.jitter_ms,
-            Self::Lost => &mut fault.loss_pct,
-            Self::Doubled => &mut fault.duplicate_pct,
+            Self::Delay => fault.delay_ms,
+            Self::Jitter => fault.jitter_ms,
+            Self::Lost => fault.loss_pct,
+            Self::Doubled => fault.duplicate_pct,
+            Self::Down => fault.flapping.map_or(0.0, |it| it.down_ms.into()),
+            Self::Up => fault.flapping.map_or(0.0, |it| it.up_ms.into()),
+        }
+    }
+
+    fn set(self, fault: &mut LinkFault, value: f64) {
+        match self {
+            Self::Delay => fault.delay_ms = value,
+            Self::Jitter => fault.jitter_ms = value,
+            Self::Lost => fault.loss_pct = value,
+            Self::Doubled => fault.duplicate_pct = value,
+            Self::Down => {
+                fault.flapping.get_or_insert(Flapping::USUAL).down_ms = value.round() as u32
+            }
+            Self::Up => fault.flapping.get_or_insert(Flapping::USUAL).up_ms = value.round() as u32,
         }
     }
 
     /// The number as a person would type it: its value in the fault, or the initial value if the
     /// fault has none.
     pub fn typed(self, fault: &LinkFault) -> String {
-        let mut copy = *fault;
-        match *self.place(&mut copy) {
+        match self.get(fault) {
             // A rounded number would change the link when another field is edited.
             some if some > 0.0 && !fault.is_cut() => some.to_string(),
             // If the fault has other numbers, a missing one means 0.
@@ -177,13 +214,13 @@ impl Measure {
     }
 
     fn number(self, typed: &str) -> Result<f64, String> {
-        let range = 0.0..=f64::from(self.most());
+        let (least, most) = self.bounds();
+        let range = f64::from(least)..=f64::from(most);
         number::decimal(typed, self.units(), &range).map_err(|unclear| match unclear {
             Some(meanings) => format!("{}: {meanings}", self.label()),
             None => format!(
-                "{} must be a number from 0 to {} {}.",
+                "{} must be a number from {least} to {most} {}.",
                 self.label(),
-                self.most(),
                 self.unit()
             ),
         })
@@ -204,7 +241,10 @@ pub fn words(fault: &LinkFault) -> String {
             let lost = share(fault.loss_pct, "lost");
             let doubled = share(fault.duplicate_pct, "doubled");
             let late = delay(fault).map(|delay| format!("{delay} late"));
-            let parts: Vec<String> = [late, lost, doubled].into_iter().flatten().collect();
+            let flaps = fault
+                .flapping
+                .map(|it| format!("flapping ({})", rhythm(it)));
+            let parts: Vec<String> = [flaps, late, lost, doubled].into_iter().flatten().collect();
             parts.join(", ")
         }
     }
@@ -215,7 +255,7 @@ pub fn short(fault: &LinkFault) -> String {
     match (ImpairmentKind::from_fault(fault), delay(fault)) {
         (ImpairmentKind::Works, _) => String::new(),
         (ImpairmentKind::Slow, Some(delay)) => delay,
-        (ImpairmentKind::Mixed, _) => "mixed".to_owned(),
+        (kind @ (ImpairmentKind::Mixed | ImpairmentKind::Flapping), _) => kind.word().to_owned(),
         _ => words(fault),
     }
 }
@@ -229,11 +269,15 @@ pub fn deed(fault: &LinkFault) -> String {
         ImpairmentKind::Cut => "is cut".to_owned(),
         ImpairmentKind::Lossy => format!("{} of its messages", loses()),
         ImpairmentKind::Doubling => format!("{} of its messages", doubles()),
-        ImpairmentKind::Slow | ImpairmentKind::Mixed => {
+        ImpairmentKind::Flapping | ImpairmentKind::Slow | ImpairmentKind::Mixed => {
+            let flaps = fault.flapping.map(|it| format!("flaps ({})", rhythm(it)));
             let delays = delay(fault).map(|delay| format!("delays messages by {delay}"));
             let loses = (fault.loss_pct > 0.0).then(loses);
             let doubles = (fault.duplicate_pct > 0.0).then(doubles);
-            let deeds: Vec<String> = [delays, loses, doubles].into_iter().flatten().collect();
+            let deeds: Vec<String> = [flaps, delays, loses, doubles]
+                .into_iter()
+                .flatten()
+                .collect();
             deeds.join(", ")
         }
     }
@@ -265,6 +309,7 @@ mod tests {
             duplicate_pct: doubled,
             delay_ms: delay,
             jitter_ms: jitter,
+            flapping: None,
         }
     }
 
@@ -280,6 +325,12 @@ mod tests {
         let all = [
             (LinkFault::default(), "works", "", "works"),
             (LinkFault::CUT, "cut", "cut", "is cut"),
+            (
+                LinkFault::flapping(Flapping::new(2_000, 250)),
+                "flapping (2 s down, 0.25 s up)",
+                "flapping",
+                "flaps (2 s down, 0.25 s up)",
+            ),
             (
                 fault(0.0, 0.0, 200.0, 0.0),
                 "200 ms late",
@@ -322,6 +373,7 @@ mod tests {
         for wanted in [
             LinkFault::default(),
             LinkFault::CUT,
+            LinkFault::flapping(Flapping::new(300, 5_000)),
             fault(0.0, 0.0, 200.0, 0.0),
             fault(0.0, 0.0, 0.0, 20.0),
             fault(12.5, 0.0, 0.0, 0.0),
@@ -355,6 +407,11 @@ mod tests {
                 ImpairmentKind::Slow,
                 "1,500",
                 "Delay: “1,500” can mean 1.5 or 1500. Type one of these.",
+            ),
+            (
+                ImpairmentKind::Flapping,
+                "0",
+                "Down must be a number from 50 to 600000 ms.",
             ),
             (ImpairmentKind::Slow, "0", "Delay must be more than 0."),
             (

@@ -52,11 +52,14 @@ pub fn strength(
         side.contains(&node.id) && quorum.contains(node.id) && node.state == State::Running
     });
     let (count, all) = (running.len(), quorum.voters().len());
-    let reaches_majority = |id: &u64| {
+    let reaches_majority_despite = |id: &u64, is_broken: fn(Ways) -> bool| {
         let mut reached = running.clone();
-        reached.retain(|other| id == other || !Ways::new((*id, *other), faults).is_cut());
+        reached.retain(|other| id == other || !is_broken(Ways::new((*id, *other), faults)));
         quorum.is_majority(&reached)
     };
+    let reaches_majority = |id: &u64| reaches_majority_despite(id, Ways::is_cut);
+    let always_reaches_majority =
+        |id: &u64| reaches_majority_despite(id, |ways| ways.is_cut() || ways.flaps());
     let unit = if count == side.len() {
         ""
     } else {
@@ -64,7 +67,7 @@ pub fn strength(
     };
     Some((
         format!("{count} of {all}{unit}"),
-        if count > 0 && running.iter().all(reaches_majority) {
+        if count > 0 && running.iter().all(always_reaches_majority) {
             "a majority"
         } else if running.iter().any(reaches_majority) {
             // The logs decide whether such a node can win.

@@ -10,6 +10,10 @@ const BREAK: f64 = 11.0;
 /// Half the distance between the two parts of a double line.
 const APART: f64 = 2.0;
 
+/// The length of each level of a flapping link's square wave, and half its height.
+const LEVEL: f64 = 9.0;
+const SWING: f64 = 3.0;
+
 /// The state of a link, separately for each direction.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Ways {
@@ -42,6 +46,10 @@ impl Ways {
 
     pub fn is_cut(self) -> bool {
         self.there.is_cut() || self.back.is_cut()
+    }
+
+    pub fn flaps(self) -> bool {
+        self.there.flaps() || self.back.flaps()
     }
 
     fn alike(self) -> bool {
@@ -91,7 +99,7 @@ impl Ways {
     }
 }
 
-/// The SVG path: a cut leaves a gap, and a link that doubles messages has two lines.
+/// The SVG path: a cut leaves a gap, a flapping link is a square wave, and a link that doubles messages has two lines.
 pub fn course(link: Link, part: (f64, f64), mark: f64, kind: ImpairmentKind) -> String {
     let (x, y) = (link.to.x - link.from.x, link.to.y - link.from.y);
     let apart = APART / link.length();
@@ -112,6 +120,21 @@ pub fn course(link: Link, part: (f64, f64), mark: f64, kind: ImpairmentKind) -> 
             line(part.0, part.0.max(mark - gap), 0.0) + &line(part.1.min(mark + gap), part.1, 0.0)
         }
         ImpairmentKind::Doubling => line(part.0, part.1, apart) + &line(part.0, part.1, -apart),
+        ImpairmentKind::Flapping => {
+            let count = ((part.1 - part.0) * link.length() / LEVEL).ceil().max(1.0);
+            let position = |level: u32| part.0 + (part.1 - part.0) * f64::from(level) / count;
+            let level = |level: u32| {
+                let aside = if level.is_multiple_of(2) {
+                    SWING
+                } else {
+                    -SWING
+                };
+                line(position(level), position(level + 1), aside / link.length())
+            };
+            // Joins the levels.
+            let levels = String::from_iter((0..count as u32).map(level));
+            levels.replace('M', "L").replacen('L', "M", 1)
+        }
         _ => line(part.0, part.1, 0.0),
     }
 }

@@ -33,7 +33,10 @@ pub fn own_tab(status: &Status, links: &[FaultyLink], revives: bool) -> Option<S
         _ if revives => "another tab restarts its nodes",
         (false, _) => "no majority is left until more nodes run",
         _ if !quorum.is_majority(&storing) => "the others go on only if their disks work",
-        _ if links.iter().any(|link| link.fault.is_cut()) => {
+        _ if links
+            .iter()
+            .any(|link| link.fault.is_cut() || link.fault.flaps()) =>
+        {
             "the others go on only if a majority is connected"
         }
         _ if status.leader == 0 || !links.is_empty() => "the others are still a majority",

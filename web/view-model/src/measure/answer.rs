@@ -142,6 +142,9 @@ impl Answer {
                     self.compare(pair, 2, |[sound, lossy]| format!("with {percent} % of messages lost, the slowest writes (p99) took {lossy}. With no loss, they took {sound}."));
                 }
             }
+            Question::Flapping => self.compare(pair(0, 1)?, 1, |[with, without]| {
+                format!("with pre-vote, a follower's flapping network stopped writes {with}. Without pre-vote, it stopped them {without}.")
+            }),
             Question::Rules => {
                 for pair in [pair(0, 1)?, pair(2, 3)?, pair(4, 5)?] {
                     let fault = match pair[0].failure.fault {

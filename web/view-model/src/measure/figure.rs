@@ -18,7 +18,7 @@ impl Figure {
         // Rows of earlier builds have only the waits of their trials.
         let has_latencies = row.trials.iter().any(|trial| trial.p50_ms.is_some());
         match (row.question, row.failure.fault) {
-            (Some(Question::Rules), _) => Self::AnyWait,
+            (Some(Question::Rules | Question::Flapping), _) => Self::AnyWait,
             (Some(Question::Loss), _) => Self::P99,
             (Some(Question::SlowDisk), _) => Self::P50,
             (Some(_), _) => Self::Wait,

@@ -52,7 +52,7 @@ fn heal(directions: &[(u64, u64)]) -> Option<String> {
     let &(one, other) = links.first()?;
     Some(match links.len() {
         1 => format!("heal the link between {}", nodes(&[one, other])),
-        count => format!("heal {count} cut links"),
+        count => format!("heal {count} links"),
     })
 }
 
@@ -97,7 +97,7 @@ mod tests {
         status.nodes[3].disk_fault = DiskFault::delay(100.0);
         assert_eq!(
             announced(&status, &[(1, 2), (2, 1), (5, 4)]).unwrap(),
-            "Measuring will first restart nodes 1 and 3, resume node 2, repair the disk of node 4, and heal 2 cut links."
+            "Measuring will first restart nodes 1 and 3, resume node 2, repair the disk of node 4, and heal 2 links."
         );
     }
 

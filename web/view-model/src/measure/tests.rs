@@ -156,8 +156,15 @@ fn a_row_names_only_what_differs_from_its_behaviour() {
             .join(", ")
     };
     assert_eq!(
-        named("?succession=off&salvage=off&revive=manual&check_quorum=off&pre_vote=on"),
+        named("?succession=off&salvage=off&revive=manual&disk_handover=off&check_quorum=off"),
         "3 nodes, ordinary servers, without check quorum, election timeout 0.5–1 s"
+    );
+    // Earlier builds have stored such rows for that preset.
+    let mut old = crashes(1, "?", |_| Some(9));
+    old[0].conditions.behaviour = Some(model::settings::Behaviour::Servers);
+    assert_eq!(
+        Group::all(&old)[0].conditions[1..3],
+        ["ordinary servers", "with handover on a slow disk"]
     );
     assert_eq!(
         named("?rules=paper&pre_vote=on&link_delay_ms=5"),

@@ -25,6 +25,7 @@ pub fn verb(fault: Fault) -> &'static str {
         Fault::Cut => "is cut off",
         Fault::Deaf => "can't receive",
         Fault::Link => "loses one link",
+        Fault::Flap => "has a flapping network",
         Fault::SlowDisk => "has a slow disk",
         Fault::HungDisk => "has a hung disk",
         Fault::ClosedTab => "loses its tab",
@@ -41,6 +42,7 @@ pub fn noun(failure: Failure) -> &'static str {
         Fault::Cut => "a cut-off leader",
         Fault::Deaf => "a leader that can't receive",
         Fault::Link => "a broken link",
+        Fault::Flap => "a flapping network",
         Fault::SlowDisk => "a slow disk",
         Fault::HungDisk => "a hung disk",
         Fault::ClosedTab => "a closed tab",
@@ -57,6 +59,7 @@ pub fn meaning(fault: Fault) -> &'static str {
         Fault::Cut => "All Raft messages to and from the node are lost.",
         Fault::Deaf => "The node can still send, but hears nothing.",
         Fault::Link => "The leader and one follower lose contact.",
+        Fault::Flap => "The node's links go down and come back, twice.",
         Fault::SlowDisk => "Each of the node's disk writes is delayed.",
         Fault::HungDisk => "None of the node's disk writes finishes.",
         Fault::ClosedTab => "Each failure that you cause is a trial.",
@@ -93,6 +96,7 @@ pub fn state(
         Fault::Cut => "cut off",
         Fault::Deaf => "can't receive",
         Fault::Link => "link cut",
+        Fault::Flap => "flapping",
         Fault::SlowDisk => "slow disk",
         Fault::HungDisk => "hung disk",
     };
@@ -112,6 +116,7 @@ pub fn title(row: &Row) -> String {
         Fault::Link if row.failure.who == Who::Follower => {
             "Link between followers breaks".to_owned()
         }
+        Fault::Flap => format!("{who}'s network flaps"),
         Fault::SlowDisk => format!("{who}'s disk is slow"),
         Fault::HungDisk => format!("{who}'s disk hangs"),
         Fault::ClosedTab => format!("{who}'s tab is closed"),
@@ -127,6 +132,7 @@ pub fn question(question: Question, fault: Fault) -> &'static str {
         }
         Question::Servers => "What does this failure cost, here and on ordinary servers?",
         Question::Rules => "What do pre-vote and check quorum prevent?",
+        Question::Flapping => "Does pre-vote cure a flapping network?",
         Question::Worst => "Which failure of the leader is worst?",
         Question::Timeout => "What does the election timeout change?",
         Question::SlowDisk => "Does one slow disk hurt?",
@@ -236,9 +242,16 @@ pub fn details(row: &Row, common: &[String]) -> Vec<String> {
             "with pre-vote and check quorum",
         ),
         (
+            row.question == Some(Question::Flapping) && of.behaviour.is_some(),
+            "with pre-vote",
+        ),
+        (
             row.failure.fault == Fault::None
                 && of.link_delay_ms + of.loss_pct == 0.0
-                && of.other.is_empty(),
+                && of
+                    .other
+                    .iter()
+                    .all(|setting| setting == "disk_handover=off"),
             "this machine's normal delays",
         ),
         (
@@ -325,6 +338,10 @@ pub fn caveats(row: &Row) -> impl Iterator<Item = &'static str> + use<> {
             "Pre-vote keeps a node that can't win from starting a new term. Check quorum makes a leader without a majority step down.",
         ),
         (
+            row.failure.fault == Fault::Flap && !row.by_hand,
+            "The node's links were down for four election timeouts, then up for four, and did so twice in each trial.",
+        ),
+        (
             has_crashed
                 && row.conditions.nodes > 2
                 && matches!(
@@ -349,7 +366,7 @@ pub fn caveats(row: &Row) -> impl Iterator<Item = &'static str> + use<> {
         ),
         (
             matches!(row.failure.fault, Fault::SlowDisk | Fault::HungDisk),
-            "Disk results are specific to tabraft: its leader waits for its own disk, and passes on the lead after four election timeouts.",
+            "Disk results are specific to tabraft: its leader waits for its own disk, and sends heartbeats meanwhile. etcd's leader sends none, so its followers replace it.",
         ),
     ];
     all.into_iter()

@@ -98,7 +98,12 @@ pub fn link_fault(id: u64, members: &[u64], faults: &[FaultyLink]) -> Option<Str
     let cut = || own().filter(|link| link.fault.is_cut());
     let other = |link: &FaultyLink| if link.from == id { link.to } else { link.from };
     let Some(first) = cut().map(other).next() else {
-        return own().next().map(|_| "faulty link".to_owned());
+        let label = if own().any(|link| link.fault.flaps()) {
+            "flapping link"
+        } else {
+            "faulty link"
+        };
+        return own().next().map(|_| label.to_owned());
     };
     Some(if cut().count() == 2 * (members.len() - 1) {
         "cut off".to_owned()

@@ -40,7 +40,7 @@ pub fn beginning(history: &History, before_ms: f64) -> Option<Scene> {
 pub fn partial_cut(history: &History, candidate: u64, began_ms: f64) -> Option<Scene> {
     let node = leader_at(history, began_ms)?;
     let members = history.status_at(began_ms, "")?.ids(|node| node.member);
-    let sides = sides(&members, &history.faults_at(began_ms));
+    let sides = sides(&members, &history.links_in_effect(began_ms));
     sides
         .iter()
         .find(|side| side.contains(&node) && side.contains(&candidate))?;
@@ -50,8 +50,10 @@ pub fn partial_cut(history: &History, candidate: u64, began_ms: f64) -> Option<S
         .find(|point| !is_cut(point.at_ms.next_down()))?;
     let (_, state) = history.points.lanes.at(candidate, began_ms)?.state?;
     let how = cut_from(history, node, cut.at_ms);
-    (state.role == Role::Follower && leader_at(history, cut.at_ms) == Some(node))
-        .then(|| Scene::new(cut.at_ms, vec![Claim::LeaderLost { node, how }]))
+    (state.role == Role::Follower
+        && is_cut(began_ms)
+        && leader_at(history, cut.at_ms) == Some(node))
+    .then(|| Scene::new(cut.at_ms, vec![Claim::LeaderLost { node, how }]))
 }
 
 /// When a majority last came together between the loss of a leader and the next victory. `None` if there always was one.
@@ -117,7 +119,7 @@ fn cut_from(history: &History, leader: u64, at_ms: f64) -> Loss {
 
 fn with_facts<T>(history: &History, at_ms: f64, read: impl FnOnce(&Facts) -> T) -> T {
     let faults = Faults {
-        links: &history.faults_at(at_ms),
+        links: &history.links_in_effect(at_ms),
         ending: &|id| history.ending(id, at_ms),
         starting: &[],
         archive: None,

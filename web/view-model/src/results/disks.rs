@@ -1,11 +1,12 @@
-//! Finds out whether hanging disks keep a majority from committing.
+//! Finds out whether hanging disks keep a majority from committing, or have made a leader hand over.
 
 use std::collections::VecDeque;
 
 use super::reported::Report;
 use crate::history::History;
 use crate::replay::outage::{has_majority, leader_at, reaching_majority_without};
-use model::{DiskFault, DiskFaultKind, NodeStatus, State};
+use model::recording::point::{Detail, Point, What};
+use model::{DiskFault, DiskFaultKind, NodeStatus, Role, State};
 
 /// The nodes whose disks hang at a moment, if there is a majority only together with them.
 pub(super) fn blocking_disks(
@@ -26,6 +27,19 @@ pub(super) fn blocking_disks(
     let able = reaching_majority_without(history, &hung, at_ms);
     let can_commit = leader_at(history, at_ms).map_or(!able.is_empty(), |id| able.contains(&id));
     (!can_commit).then_some(hung)
+}
+
+/// Whether the `old` leader has recorded that it asked the `winner` of `term` to take over because its disk hung.
+pub(super) fn is_disk_handover(history: &History, old: u64, winner: &Point, term: u64) -> bool {
+    let earlier = history.points.until(winner.at_ms.next_down());
+    earlier
+        .take_while(|point| point.became(Role::Leader).is_none())
+        .filter(|point| {
+            point.node == old && matches!(point.detail.as_deref(), Some(Detail::DiskHandover))
+        })
+        .filter(|point| matches!(point.what, What::Sent(_)))
+        .filter_map(Point::message)
+        .any(|request| (request.to, request.term + 1) == (winner.node, term))
 }
 
 /// A busy tab samples the statuses late, so a reported fault counts if it is newer than the node's sampled status.

@@ -6,7 +6,7 @@ use tabraft::node::facts::CampaignCause;
 use tabraft::node::{Reason, Refused};
 
 use super::Results;
-use super::disks::fault_at;
+use super::disks::{fault_at, is_disk_handover};
 use super::recorded::{before, is_member};
 use super::reported::Report;
 use super::row::{Cause, Down, Effect, Election, Row};
@@ -79,6 +79,7 @@ impl Results {
             term,
             failover,
             deposed: deposed_before(history, won_ms, term),
+            is_disk_handover: old.is_some_and(|old| is_disk_handover(history, old.id, point, term)),
             has_hung_disk: old.is_some_and(|old| {
                 fault_at(old, history, reports, won_ms).delay_ms >= DiskFault::HANG_MS
             }),

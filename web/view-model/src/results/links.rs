@@ -1,7 +1,8 @@
-//! Describes a change of the faulty links as a visitor would: a node was cut off, the network was split, or a link was healed.
+//! Describes a change of the faulty links as a visitor would: a node was cut off, the network was split, a node began to flap, or a link was healed.
 
 use crate::partition::sides;
 use crate::text::node_names::{name, nodes, subject};
+use crate::text::time::rhythm;
 use model::{FaultyLink, LinkFault, Status};
 
 /// One direction of a link: the sender and the receiver.
@@ -9,10 +10,14 @@ pub type Way = (u64, u64);
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct LinkChange {
-    /// The directions that were cut, that were made slow or unreliable, and that work again.
+    /// The directions that were cut, that began to flap, that were made slow or unreliable, and that work again.
     pub cut: Vec<Way>,
+    pub flapping: Vec<(Way, LinkFault)>,
     pub impaired: Vec<(Way, LinkFault)>,
     pub healed: Vec<Way>,
+    /// The node whose links all flap since this change, and the node whose flapping links it has all healed.
+    pub flapping_node: Option<u64>,
+    pub steadied_node: Option<u64>,
     /// The sides of the partition that the change has made or altered, the largest last. Empty if it has done neither.
     pub sides: Vec<Vec<u64>>,
     /// The nodes that were on a smaller side, and now are on the largest.
@@ -41,8 +46,11 @@ impl LinkChange {
         });
         let mut change = Self {
             cut: Vec::new(),
+            flapping: Vec::new(),
             impaired: Vec::new(),
             healed: Vec::new(),
+            flapping_node: None,
+            steadied_node: None,
             sides: Vec::new(),
             rejoined: new_sides.last()?.clone(),
             leader: Some(status.leader).filter(|leader| *leader != 0),
@@ -58,10 +66,23 @@ impl LinkChange {
             match new {
                 _ if new == old => {}
                 _ if new.is_cut() => change.cut.push(way),
+                _ if new.flaps() => change.flapping.push((way, new)),
                 _ if new == LinkFault::default() => change.healed.push(way),
                 _ => change.impaired.push((way, new)),
             }
         }
+        let changed = |links: &[FaultyLink]| {
+            let is_changed =
+                |link: &&FaultyLink| change.ways().any(|way| way == (link.from, link.to));
+            Vec::from_iter(links.iter().filter(is_changed).copied())
+        };
+        // A node is named only if the change is about its links alone.
+        let is_only_change = |id: &u64| change.ways().all(|(from, to)| from == *id || to == *id);
+        let [steadied, flapping] = [&before, &after].map(|links| {
+            FaultyLink::flapping_node(&changed(links), &members).filter(is_only_change)
+        });
+        change.flapping_node = flapping;
+        change.steadied_node = steadied.filter(|_| change.is_repair());
         let was_apart = |id: &u64| {
             old_sides
                 .last()
@@ -76,12 +97,19 @@ impl LinkChange {
     }
 
     fn ways(&self) -> impl Iterator<Item = Way> {
-        let impaired = self.impaired.iter().map(|(way, _)| way);
+        let impaired = self
+            .flapping
+            .iter()
+            .chain(&self.impaired)
+            .map(|(way, _)| way);
         self.cut.iter().chain(&self.healed).chain(impaired).copied()
     }
 
     /// Whether it has changed a link of this node, other than a link to a node that was cut off or reconnected as a whole.
     pub(super) fn concerns(&self, id: u64) -> bool {
+        if let Some(node) = self.flapping_node.or(self.steadied_node) {
+            return node == id;
+        }
         match self.sides.split_last() {
             _ if self.rejoined.contains(&id) => true,
             Some((largest, _)) => !largest.contains(&id),
@@ -95,12 +123,18 @@ impl LinkChange {
     }
 
     pub(super) fn is_repair(&self) -> bool {
-        self.cut.is_empty() && self.impaired.is_empty()
+        self.cut.is_empty() && self.flapping.is_empty() && self.impaired.is_empty()
     }
 
     /// The sentence that names the change, without its full stop.
     pub(super) fn title(&self) -> String {
         let was = |ids: &[u64]| if ids.len() == 1 { "was" } else { "were" };
+        if let Some(node) = self.flapping_node {
+            return format!("{}'s network began to flap", subject(&[node]));
+        }
+        if let Some(node) = self.steadied_node {
+            return format!("{}'s network was healed", subject(&[node]));
+        }
         match &self.sides[..] {
             [alone, rest] if alone.len() == 1 && rest.len() > 1 => {
                 let role = if self.leader == Some(alone[0]) {
@@ -147,11 +181,11 @@ impl LinkChange {
         if self.sides.is_empty() && self.parts().len() > 1 {
             sentences.extend(self.parts().iter().map(|part| format!("{part}.")));
         }
-        if let Some((_, fault)) = self.impaired.first()
-            && self.impaired.iter().all(|(_, other)| other == fault)
-        {
-            sentences.push(impairment(fault));
+        if let Some(flapping) = common_fault(&self.flapping).and_then(|fault| fault.flapping) {
+            sentences.push(format!("The cycle was {}.", rhythm(flapping)));
         }
+        let impaired = [&self.flapping[..], &self.impaired].concat();
+        sentences.extend(common_fault(&impaired).and_then(impairment));
         if self.is_repair() && !self.is_whole {
             sentences.push("Other links were still faulty.".to_owned());
         }
@@ -160,9 +194,11 @@ impl LinkChange {
 
     /// One sentence for each kind of change, without its full stop.
     fn parts(&self) -> Vec<String> {
-        let impaired = Vec::from_iter(self.impaired.iter().map(|(way, _)| *way));
+        let [flapping, impaired] = [&self.flapping, &self.impaired]
+            .map(|links| Vec::from_iter(links.iter().map(|(way, _)| *way)));
         let kinds = [
             (&self.cut, "cut"),
+            (&flapping, "made to flap"),
             (&impaired, "made slow or unreliable"),
             (&self.healed, "healed"),
         ];
@@ -212,7 +248,16 @@ fn links_were(ways: &[Way]) -> String {
     }
 }
 
-fn impairment(fault: &LinkFault) -> String {
+/// The fault that all these links have, if it is the same.
+fn common_fault(links: &[(Way, LinkFault)]) -> Option<&LinkFault> {
+    let ((_, first), others) = links.split_first()?;
+    others
+        .iter()
+        .all(|(_, other)| other == first)
+        .then_some(first)
+}
+
+fn impairment(fault: &LinkFault) -> Option<String> {
     let figures = [
         (fault.delay_ms, "ms delay"),
         (fault.jitter_ms, "ms jitter"),
@@ -221,5 +266,30 @@ fn impairment(fault: &LinkFault) -> String {
     ];
     let set = figures.iter().filter(|(figure, _)| *figure > 0.0);
     let parts = Vec::from_iter(set.map(|(figure, words)| format!("{figure} {words}")));
-    format!("Messages there got {}.", parts.join(", "))
+    (!parts.is_empty()).then(|| format!("Messages there got {}.", parts.join(", ")))
+}
+
+#[test]
+fn flapping_is_named_by_its_node_or_by_its_links() {
+    let status = crate::history::tests::led(1, 2);
+    let fault = LinkFault::flapping(model::Flapping::USUAL);
+    let node = FaultyLink::around(3, &[1, 2], fault);
+    let link = FaultyLink::around(3, &[1], fault);
+    let words = |before, after| {
+        let change = LinkChange::new(&status, before, after).expect("a change");
+        format!("{}. {}", change.title(), change.details().join(" "))
+    };
+    assert_eq!(
+        words(&[], &node),
+        "Node 3's network began to flap. The cycle was 2 s down, 2 s up."
+    );
+    assert_eq!(words(&node, &[]), "Node 3's network was healed. ");
+    assert_eq!(
+        words(&[], &link),
+        "The link between nodes 1 and 3 was made to flap. The cycle was 2 s down, 2 s up."
+    );
+    assert_eq!(
+        words(&node, &link),
+        "The link between nodes 2 and 3 was healed. Other links were still faulty."
+    );
 }

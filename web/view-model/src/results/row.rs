@@ -228,6 +228,8 @@ pub struct Election {
     pub failover: Option<Failover>,
     /// The old leader, if it had stepped down for a later term that nobody won.
     pub deposed: Option<u64>,
+    /// Whether the old leader has recorded that it passed on the lead because its disk hung.
+    pub is_disk_handover: bool,
     /// Whether the old leader passed on the lead while its disk was hanging.
     pub has_hung_disk: bool,
     /// The settings in force, unless they are unknown or the timing has changed during the failover.

@@ -529,7 +529,30 @@ fn a_disk_that_hangs_at_a_transfer_is_named_before_a_status_shows_it() {
     tab.occur(1, Occurrence::Disk(hangs));
     tab.elect(3, 2_000.0, CampaignCause::Transfer(1));
     let text = tab.open(1);
-    assert!(text.contains("Node 1's disk was hanging"), "{text}");
+    assert!(
+        text.contains("Node 1's disk was hanging") && !text.contains("because"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_handover_names_the_disk_that_the_leader_has_recorded_as_its_cause() {
+    let mut tab = Tab::new();
+    tab.script.detail = Some(Detail::DiskHandover);
+    let take_over = crate::replay::tests::message(
+        1,
+        2,
+        model::recording::message::MessageKind::Other,
+        None,
+        "take over",
+    );
+    tab.script.send(&take_over);
+    tab.elect(3, 9.0, CampaignCause::Transfer(1));
+    let text = tab.rows().remove(0);
+    assert!(
+        text.contains("to node 2, because its disk was stuck"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -427,6 +427,16 @@ impl RowText {
                 format!("{took_over} without an election timeout."),
                 format!("Node {winner} was told to start an election, and won term {term}."),
             ),
+            Some(CampaignCause::Transfer(old)) if election.is_disk_handover => (
+                format!(
+                    "Node {} passed the lead to node {winner}, because its disk was stuck.",
+                    name(old)
+                ),
+                format!(
+                    "Node {} had waited four election timeouts for a disk write. So it asked node {winner} to take over (“Handover on a slow disk” in Settings), and node {winner} won term {term}.",
+                    name(old)
+                ),
+            ),
             Some(CampaignCause::Transfer(old)) => (
                 format!("Node {} passed the lead to node {winner}.", name(old)),
                 format!(
@@ -450,8 +460,11 @@ impl RowText {
             self.brief.get_or_insert(brief);
         }
         self.details.push(detail);
-        if let Some(old) = failover.transferred_by().filter(|_| election.has_hung_disk) {
-            // The recording doesn't say who asked for a transfer, so this doesn't claim that the disk caused it.
+        if let Some(old) = failover
+            .transferred_by()
+            .filter(|_| election.has_hung_disk && !election.is_disk_handover)
+        {
+            // No cause of this transfer is recorded, so this doesn't claim that the disk caused it.
             let old = name(old);
             self.details.push(format!(
                 "Node {old}'s disk was hanging, so node {old} couldn't acknowledge writes."

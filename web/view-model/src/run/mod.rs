@@ -13,6 +13,7 @@
 mod encoding;
 mod old_commands;
 mod old_facts;
+mod old_links;
 mod old_points;
 mod old_versions;
 pub mod recent;
@@ -27,8 +28,11 @@ use tabraft::frame::{self, FrameError, Kind, VERSION_OFFSET};
 use self::encoding::{Once, clip, in_order, is_moment, is_text};
 use self::old_commands::CommandsV5;
 use self::old_facts::PointV6;
+use self::old_links::{LinksV8, PointV8};
 use self::old_points::PointV5;
-use self::old_versions::{NodeV3, NodeV4, VERSION_3, VERSION_4, VERSION_5, VERSION_6, VERSION_7};
+use self::old_versions::{
+    NodeV3, NodeV4, VERSION_3, VERSION_4, VERSION_5, VERSION_6, VERSION_7, VERSION_8,
+};
 use self::saved_readings::Image as ReadingsImage;
 use self::trace::Verdict;
 use crate::history::commands::{COMMANDS_MAX, KnownCommands};
@@ -76,12 +80,12 @@ pub struct About {
 
 /// The contents of the file.
 #[derive(Serialize, Deserialize)]
-struct Image<Node = NodeStatus> {
+struct Image<Node = NodeStatus, Links = Vec<FaultyLink>> {
     about: About,
     /// Each distinct status that occurred.
     nodes: Vec<Node>,
     /// Each distinct set of faulty links.
-    links: Vec<Vec<FaultyLink>>,
+    links: Vec<Links>,
     /// The state of the cluster for each interval of time.
     samples: Vec<SampleImage>,
     /// The rate of writes and their latency over time.
@@ -111,7 +115,8 @@ pub fn encode<'a>(
     history: &History,
     events: impl Iterator<Item = &'a Event>,
 ) -> Vec<u8> {
-    let (mut nodes, mut links) = (Vec::new(), Vec::new());
+    let mut nodes = Vec::new();
+    let mut links: Vec<Vec<FaultyLink>> = Vec::new();
     let (mut known, mut faulty) = (Once::new(), Once::new());
     let samples = history.samples.iter().map(|sample| SampleImage {
         at_ms: sample.at_ms,
@@ -182,6 +187,17 @@ fn clipped(node: &NodeStatus) -> NodeStatus {
 }
 
 type Payload = (Image, Vec<Point>, Vec<CommandAt>, Vec<AsOf>);
+type PayloadV8 = (
+    Image<NodeStatus, LinksV8>,
+    Vec<PointV8>,
+    Vec<CommandAt>,
+    Vec<AsOf>,
+);
+
+fn upgrade((image, points, commands, places): PayloadV8) -> Payload {
+    let points = points.into_iter().map(Point::from).collect();
+    (image.upgrade(), points, commands, places)
+}
 
 impl Run {
     /// # Errors
@@ -191,11 +207,18 @@ impl Run {
         let mut disk_faults = Vec::<DiskFault>::new();
         let alone = |image| (image, Vec::new(), Vec::new(), Vec::new());
         let (mut image, points, commands, places): Payload = match bytes.get(VERSION_OFFSET) {
-            Some(&VERSION_3) => alone(frame::decode::<Image<NodeV3>>(Kind::Run, bytes)?.upgrade()),
-            Some(&VERSION_4) => alone(frame::decode::<Image<NodeV4>>(Kind::Run, bytes)?.upgrade()),
+            Some(&VERSION_3) => {
+                alone(frame::decode::<Image<NodeV3, LinksV8>>(Kind::Run, bytes)?.upgrade())
+            }
+            Some(&VERSION_4) => {
+                alone(frame::decode::<Image<NodeV4, LinksV8>>(Kind::Run, bytes)?.upgrade())
+            }
             Some(&VERSION_5) => {
-                let (image, points, CommandsV5(commands)): (Image<NodeV4>, Vec<PointV5>, _) =
-                    frame::decode(Kind::Run, bytes)?;
+                let (image, points, CommandsV5(commands)): (
+                    Image<NodeV4, LinksV8>,
+                    Vec<PointV5>,
+                    _,
+                ) = frame::decode(Kind::Run, bytes)?;
                 (
                     image.upgrade(),
                     points.into_iter().map(Point::from).collect(),
@@ -205,7 +228,7 @@ impl Run {
             }
             Some(&VERSION_6) => {
                 let (image, points, CommandsV5(commands), places): (
-                    Image<NodeV4>,
+                    Image<NodeV4, LinksV8>,
                     Vec<PointV6>,
                     _,
                     _,
@@ -216,7 +239,12 @@ impl Run {
             Some(&VERSION_7) => {
                 let payload;
                 (payload, previews) = frame::decode(Kind::Run, bytes)?;
-                payload
+                upgrade(payload)
+            }
+            Some(&VERSION_8) => {
+                let payload;
+                (payload, previews, disk_faults) = frame::decode(Kind::Run, bytes)?;
+                upgrade(payload)
             }
             _ => {
                 let payload;
@@ -267,13 +295,13 @@ impl Run {
     }
 }
 
-impl<Node: Into<NodeStatus>> Image<Node> {
+impl<Node: Into<NodeStatus>> Image<Node, LinksV8> {
     /// Converts what an older build saved to the present types.
     fn upgrade(self) -> Image {
         Image {
             about: self.about,
             nodes: self.nodes.into_iter().map(Into::into).collect(),
-            links: self.links,
+            links: self.links.into_iter().map(|LinksV8(links)| links).collect(),
             samples: self.samples,
             rates: self.rates,
             marks: self.marks,
@@ -389,6 +417,9 @@ fn is_fault(link: &FaultyLink) -> bool {
         && percent(fault.duplicate_pct)
         && is_moment(fault.delay_ms)
         && is_moment(fault.jitter_ms)
+        && fault
+            .flapping
+            .is_none_or(|it| it.is_valid() && is_moment(it.since_ms as f64))
 }
 
 fn is_rate(rate: &Rate) -> bool {

@@ -7,6 +7,7 @@ use tabraft::node::Refused;
 
 use super::old_versions::NodeV4;
 use model::FaultyLink;
+use model::api::faults::links_without_flapping;
 use model::recording::command::CommandAt;
 use model::recording::message::{Fields, Message, MessageKind, Operation};
 use model::recording::point::{Ending, NodeEvent, NodeState, Point, What};
@@ -48,7 +49,7 @@ enum WhatV6 {
     Note(String),
     Changed,
     Wiped,
-    Links(Vec<FaultyLink>),
+    Links(#[serde(deserialize_with = "links_without_flapping")] Vec<FaultyLink>),
     Refused(Refused),
 }
 

@@ -233,6 +233,8 @@ fn what_cannot_be_a_run_is_refused() {
     assert!(refused(|image| image.rates[0].median_ms = -1.0));
     assert!(refused(|image| image.marks[0].at_ms = f64::INFINITY));
     assert!(refused(|image| image.links[1][0].fault.loss_pct = f64::NAN));
+    let never_up = Some(model::Flapping::new(100, 0));
+    assert!(refused(|image| image.links[1][0].fault.flapping = never_up));
     assert!(refused(|image| image.readings.readings.swap(0, 1)));
     assert!(refused(
         |image| image.readings.readings[0].from_ms = f64::NAN
@@ -276,14 +278,14 @@ fn damage_is_refused_and_nothing_panics() {
     }
 }
 
-/// The types in the file are those of version 8. If one of them changes, the version must change,
+/// The types in the file are those of version 9. If one of them changes, the version must change,
 /// too.
 #[test]
 fn the_format_is_that_of_its_version() {
     let bytes = saved();
-    assert_eq!(Kind::Run.version(), 8);
+    assert_eq!(Kind::Run.version(), 9);
     let checksum = u32::from_le_bytes([bytes[12], bytes[13], bytes[14], bytes[15]]);
-    assert_eq!((bytes.len(), checksum), (1_029, 1_655_135_022));
+    assert_eq!((bytes.len(), checksum), (1_030, 2_206_350_507));
 }
 
 /// The same history, saved by builds that wrote versions 3 and 4.
@@ -309,7 +311,7 @@ fn older_runs_are_opened() {
 #[test]
 fn a_run_of_version_5_keeps_its_points_and_knows_its_logs() {
     let old = include_bytes!("../../../../tests/released/da49d11/run.tbrf");
-    let (image, points, _): (Image<NodeV4>, Vec<PointV5>, CommandsV5) =
+    let (image, points, _): (Image<NodeV4, LinksV8>, Vec<PointV5>, CommandsV5) =
         frame::decode(Kind::Run, old).expect("version 5");
     let run = Run::decode(old).expect("a run");
     let kept = run.history.points.iter().filter(|point| !point.is_end());

@@ -6,6 +6,7 @@ use model::settings::{Engine, Setting, Settings, Values};
 pub type Group = &'static [&'static str];
 
 pub const EXTENSIONS: Group = &["pre_vote", "check_quorum"];
+pub const OWN_EXTENSIONS: Group = &["disk_handover"];
 pub const OPTIMIZATIONS: Group = &["succession", "salvage", "revive"];
 /// *Measure* shows this group too.
 pub const TIMING: Group = &["tick_ms", "link_delay_ms", "link_loss_pct"];
@@ -30,7 +31,7 @@ pub fn optimizations_heading(settings: &Settings) -> &'static str {
 /// Whether the paper's rules are in force, and nodes therefore ignore this setting.
 pub fn is_ignored(setting: &Setting, settings: &Settings) -> bool {
     let needs_production_rules = OPTIMIZATIONS.contains(&setting.name)
-        || ["sit_out_ticks", "step_down_ticks"].contains(&setting.name);
+        || ["disk_handover", "sit_out_ticks", "step_down_ticks"].contains(&setting.name);
     settings.is_paper && needs_production_rules
 }
 
@@ -77,7 +78,15 @@ mod tests {
 
     #[test]
     fn each_setting_is_in_one_group() {
-        let mut grouped = [EXTENSIONS, OPTIMIZATIONS, TIMING, SNAPSHOTS, PAUSES].concat();
+        let mut grouped = [
+            EXTENSIONS,
+            OWN_EXTENSIONS,
+            OPTIMIZATIONS,
+            TIMING,
+            SNAPSHOTS,
+            PAUSES,
+        ]
+        .concat();
         // The presets set the rules.
         grouped.push("rules");
         grouped.sort_unstable();

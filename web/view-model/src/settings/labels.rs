@@ -47,8 +47,9 @@ pub fn uncopied(all: &[Uncopied]) -> String {
         Uncopied::Succession => "instant failover",
         Uncopied::Salvage => "reading a crashed leader's disk",
         Uncopied::Revival => "automatic restarts",
+        Uncopied::DiskHandover => "the handover on a slow disk",
         Uncopied::Archive => "the archive",
-        Uncopied::LinkFaults => "the slow or unreliable links",
+        Uncopied::LinkFaults => "the slow, flapping or unreliable links",
         Uncopied::DiskFaults => "the disk faults",
     };
     let others = Vec::from_iter(all.iter().map(words)).join(", ");

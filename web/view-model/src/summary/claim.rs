@@ -70,6 +70,15 @@ pub enum Claim {
     /// Pairs of nodes.
     CutLinks(usize),
     ImpairedLinks(usize),
+    FlappingLinks(usize),
+    /// All links of this node flap, and no others.
+    FlappingNode {
+        node: u64,
+    },
+    /// This leader has its majority only while flapping links are up.
+    NeedsFlappingLinks {
+        node: u64,
+    },
     CatchingUp {
         ids: Vec<u64>,
     },
@@ -231,6 +240,10 @@ Self::MajorityLost { newest: Some(id) } => format!(
             Self::CutLinks(count) => format!("{count} links are cut."),
             Self::ImpairedLinks(1) => "A link is slow or unreliable.".to_owned(),
             Self::ImpairedLinks(count) => format!("{count} links are slow or unreliable."),
+            Self::FlappingLinks(1) => "A link flaps.".to_owned(),
+            Self::FlappingLinks(count) => format!("{count} links flap."),
+            Self::FlappingNode { node } => format!("Node {node}'s network flaps."),
+            Self::NeedsFlappingLinks { node } => format!("Node {node} can commit only while a flapping link is up."),
             Self::CatchingUp { ids } => are(ids, "catching up."),
             Self::Page(observation) => observation.sentence(),
         }

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use super::facts::Facts;
 use super::{Absence, Badge, Claim, Help, Hint, Observation, Summary};
-use model::{Code, FaultyLink, NodeStatus, Role, State};
+use model::{Code, FaultyLink, LinkFault, NodeStatus, Role, State};
 
 /// A learner that is at most this many entries behind counts as up to date.
 const FAR_BEHIND: u64 = 500;
@@ -12,6 +12,10 @@ const FAR_BEHIND: u64 = 500;
 /// A claim about these nodes, if there are any.
 fn about(ids: Vec<u64>, claim: impl FnOnce(Vec<u64>) -> Claim) -> Option<Claim> {
     (!ids.is_empty()).then(|| claim(ids))
+}
+
+fn is_impaired(fault: &LinkFault) -> bool {
+    !fault.is_cut() && !fault.flaps()
 }
 
 impl Facts<'_> {
@@ -80,7 +84,7 @@ impl Facts<'_> {
                     missing,
                 },
             );
-            claims.extend(self.count_links(true).map(Claim::CutLinks));
+            claims.extend(self.count_links(LinkFault::is_cut).map(Claim::CutLinks));
             return Summary::new(Badge::NoQuorum, claims).with(self.revive(missing), None);
         };
         let newest = survivors.first().copied();
@@ -143,7 +147,8 @@ impl Facts<'_> {
         let (node, term) = (leader.id, leader.term);
         let away = self.running_ids(|other| other.member && !self.connected(node, other.id));
         let stuck = self.stuck();
-        let cut = self.count_links(true).map(Claim::CutLinks);
+        let cut = self.count_links(LinkFault::is_cut).map(Claim::CutLinks);
+        let flaps = self.count_links(LinkFault::flaps).is_some();
         let mut claims = vec![Claim::Leads { node, term }];
         claims.extend(about(away.clone(), |ids| Claim::CutOff {
             ids,
@@ -158,8 +163,9 @@ impl Facts<'_> {
         let (help, hint) = if !away.is_empty() {
             (Some(Help::Heal), Some(Hint::CompareLogs))
         } else if !self.absent.is_empty() {
-            // With cut links, another leader could reach fewer nodes.
-            claims.push(cut.unwrap_or(Claim::Spare(self.quorum.spare(&self.reached(node)))));
+            // With cut or flapping links, another leader could reach fewer nodes.
+            let spare = (!flaps).then(|| Claim::Spare(self.quorum.spare(&self.reached(node))));
+            claims.extend(cut.or(spare));
             let help = self.revive(0);
             let hint = match help {
                 Some(Help::Start(id) | Help::Reopen(id) | Help::Resume(id)) => {
@@ -176,8 +182,11 @@ impl Facts<'_> {
         } else if !stuck.is_empty() {
             claims.push(Claim::StuckDisks { ids: stuck });
             (None, None)
-        } else if let Some(links) = cut.or(self.count_links(false).map(Claim::ImpairedLinks)) {
+        } else if let Some(links) = cut.or(self.count_links(is_impaired).map(Claim::ImpairedLinks))
+        {
             claims.push(links);
+            (Some(Help::Heal), None)
+        } else if flaps {
             (Some(Help::Heal), None)
         } else if self.refill().is_some() {
             (None, None)
@@ -233,12 +242,30 @@ impl Facts<'_> {
             .collect()
     }
 
-    /// How many pairs of nodes have a cut link, or an impaired one. `None` for none.
-    fn count_links(&self, is_cut: bool) -> Option<usize> {
-        let links = self
-            .links
-            .iter()
-            .filter(|link| link.fault.is_cut() == is_cut);
+    /// Names the flapping links, and each leader among the `claims` whose commits depend on them. These claims hold whether the
+    /// links are up or down, so the status line doesn't change with every flap.
+    pub fn flapping(&self, claims: &[Claim]) -> Vec<Claim> {
+        let Some(count) = self.count_links(LinkFault::flaps) else {
+            return Vec::new();
+        };
+        let drawn = self.status.ids(|node| node.member || node.is_hosted());
+        let links = FaultyLink::flapping_node(&self.links, &drawn)
+            .map_or(Claim::FlappingLinks(count), |node| Claim::FlappingNode {
+                node,
+            });
+        let is_said_to_commit = |id| {
+            claims.iter().any(|claim| matches!(claim, Claim::Leads { node, .. } | Claim::CanCommit { node, .. } if *node == id))
+        };
+        let unsteady = self
+            .leaders()
+            .filter(|leader| is_said_to_commit(leader.id) && !self.can_commit_steadily(leader))
+            .map(|leader| Claim::NeedsFlappingLinks { node: leader.id });
+        std::iter::once(links).chain(unsteady).collect()
+    }
+
+    /// How many pairs of nodes have a link with such a fault. `None` for none.
+    fn count_links(&self, has_fault: fn(&LinkFault) -> bool) -> Option<usize> {
+        let links = self.links.iter().filter(|link| has_fault(&link.fault));
         let is_way_back = |link: &FaultyLink| {
             link.from > link.to
                 && links

@@ -56,7 +56,14 @@ impl<'a> Facts<'a> {
         receiver == sender || !FaultyLink::in_force(&self.links, sender, receiver).is_cut()
     }
 
-    /// Raft doesn't relay messages, and responses need the way back.
+    /// Whether either direction between two nodes flaps.
+    pub fn flaps(&self, a: u64, b: u64) -> bool {
+        [(a, b), (b, a)]
+            .into_iter()
+            .any(|(from, to)| FaultyLink::in_force(&self.links, from, to).flaps())
+    }
+
+    /// Raft doesn't relay messages, and responses need the way back. A flapping link counts, because it comes back by itself.
     pub fn connected(&self, a: u64, b: u64) -> bool {
         self.hears(a, b) && self.hears(b, a)
     }
@@ -89,16 +96,30 @@ impl<'a> Facts<'a> {
 
     /// Whether a leader reaches a majority of its own voters that would accept its entries.
     pub fn can_commit(&self, leader: &NodeStatus) -> bool {
-        let accepting =
-            self.running_ids(|node| node.term <= leader.term && self.connected(leader.id, node.id));
+        self.status
+            .quorum_of(leader.id)
+            .is_majority(&self.accepting(leader))
+    }
+
+    /// Whether it has that majority without any flapping link.
+    pub fn can_commit_steadily(&self, leader: &NodeStatus) -> bool {
+        let mut accepting = self.accepting(leader);
+        accepting.retain(|id| !self.flaps(leader.id, *id));
         self.status.quorum_of(leader.id).is_majority(&accepting)
+    }
+
+    fn accepting(&self, leader: &NodeStatus) -> Vec<u64> {
+        self.running_ids(|node| node.term <= leader.term && self.connected(leader.id, node.id))
     }
 
     /// The leader that can commit, and that no voter within its reach is about to depose.
     pub fn leader(&self) -> Option<&'a NodeStatus> {
         let is_stable = |leader: &&NodeStatus| {
             let deposes = |voter: &&NodeStatus| {
-                voter.term > leader.term && self.connected(leader.id, voter.id)
+                // Behind a flapping link, a voter has its later term for as long as the link is down.
+                voter.term > leader.term
+                    && self.connected(leader.id, voter.id)
+                    && !self.flaps(leader.id, voter.id)
             };
             self.can_commit(leader)
                 && self.reaches_majority(leader)
@@ -116,6 +137,7 @@ impl<'a> Facts<'a> {
         let follows = |node: &NodeStatus| {
             (node.role, node.leader, node.term) == (Role::Follower, leader.id, leader.term)
                 && self.hears(node.id, leader.id)
+                && !FaultyLink::in_force(&self.links, leader.id, node.id).flaps()
                 && !rivals.iter().any(|rival| self.hears(node.id, *rival))
         };
         self.running.iter().any(|node| follows(node))

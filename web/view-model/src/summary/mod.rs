@@ -189,6 +189,9 @@ pub fn diagnose(status: &Status, faults: &Faults<'_>) -> Summary {
     if matches!(summary.badge, Badge::Degraded | Badge::NoQuorum) {
         summary.help = summary.help.or_else(|| facts.other_help());
     }
+    if matches!(summary.badge, Badge::Degraded | Badge::Electing) {
+        summary.claims.extend(facts.flapping(&summary.claims));
+    }
     summary.add_failure(status);
     summary.add_disk_faults(status);
     summary

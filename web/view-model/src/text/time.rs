@@ -18,6 +18,12 @@ pub enum Times {
 /// Writes a time, given in milliseconds since the Unix epoch.
 pub type FormatTime = fn(f64) -> String;
 
+/// The times of a flapping link: "2 s down, 0.5 s up".
+pub fn rhythm(flapping: model::Flapping) -> String {
+    let [down, up] = [flapping.down_ms, flapping.up_ms].map(|ms| f64::from(ms) / 1_000.0);
+    format!("{down} s down, {up} s up")
+}
+
 #[cfg(test)]
 pub(crate) fn seconds(at_ms: f64) -> String {
     format!("{:.0} s", at_ms / 1_000.0)

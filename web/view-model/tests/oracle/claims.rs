@@ -121,7 +121,24 @@ pub fn check_settled(truth: &Truth, page: &Page) -> Result<(), String> {
         }
     }
     let links = page.history.faults_at(PRESENT);
-    let cuts: Vec<_> = links.iter().map(|link| (link.from, link.to)).collect();
+    let ways = |has: fn(&model::LinkFault) -> bool| {
+        Vec::from_iter(
+            links
+                .iter()
+                .filter(|link| has(&link.fault))
+                .map(|link| (link.from, link.to)),
+        )
+    };
+    let (cuts, flaps) = (
+        ways(model::LinkFault::is_cut),
+        ways(model::LinkFault::flaps),
+    );
+    ensure!(
+        flaps
+            .iter()
+            .eq(truth.flaps.last().into_iter().flat_map(|last| last.keys())),
+        "in the end, {flaps:?} are shown as flapping"
+    );
     ensure!(
         cuts == truth.cuts.last().cloned().unwrap_or_default(),
         "in the end, {cuts:?} are shown as cut"

@@ -10,13 +10,13 @@ use model::recording::preview::Preview;
 use model::recording::turn::{Cause, Turn};
 use model::worker::host::recorder::{Recorder, is_for};
 use model::worker::report::status_of;
-use model::{FaultyLink, LinkFault, NodeStatus, State};
+use model::{FaultyLink, NodeStatus, State};
 use tabraft::node::Event;
 use tabraft::sim::World;
 use tabraft::sim::agenda::{EventId, Happening};
 use tabraft::sim::campaign::{Director, Scenario};
 use tabraft::sim::host::State as HostState;
-use tabraft::sim::nemesis::{Strike, Timed};
+use tabraft::sim::nemesis::{Strike, Timed, Who};
 use tabraft::wire::{Address, Answer, Body, Envelope};
 use view_model::run::recent;
 
@@ -24,6 +24,8 @@ use crate::page::{Page, Report};
 use crate::truth::{Fact, Truth};
 
 pub const ORIGIN_MS: f64 = 1.8e12;
+/// In this seed, the leader's disk hangs until it hands over. Random faults hardly ever last that long.
+pub const HUNG_LEADER: u64 = 100_000;
 const REPORT_EVERY_MS: u64 = 50;
 /// How long the run goes on after the last fault.
 const AFTER_MS: u64 = 2_000;
@@ -66,10 +68,23 @@ pub struct Cluster {
 impl Cluster {
     pub fn new(seed: u64, is_paper: bool) -> Self {
         let mut rng = Rng::with_seed(seed);
-        let scenario = Scenario {
+        let mut scenario = Scenario {
             burden: None,
             ..Scenario::of(seed)
         };
+        if seed == HUNG_LEADER {
+            (scenario.tabs, scenario.disk_handover) = (vec![1, 2, 3], true);
+            (
+                scenario.torment_ms,
+                scenario.plan.operations,
+                scenario.plan.think_ms,
+            ) = (5_000, 300, 100);
+            let strike = Strike::HangDisk(Who::Leader);
+            scenario.strikes = vec![Timed {
+                at_ms: 1_500,
+                strike,
+            }];
+        }
 
         let skew_max_ms = [0.0, 3.0, 200.0, 5_000.0][rng.usize(..4)];
         let founders = scenario.tabs.len() as u64;
@@ -409,21 +424,23 @@ impl Cluster {
     }
 
     fn record_links(&mut self) {
-        let cuts: Vec<_> = self
-            .world
-            .network
-            .cuts()
-            .filter(|(from, to)| from != to)
-            .collect();
-        if self.truth.cuts.last().map_or(&[][..], |last| last) != cuts {
-            let links = cuts.iter().map(|&(from, to)| FaultyLink {
-                from,
-                to,
-                fault: LinkFault::CUT,
-            });
+        let mut links = FaultyLink::of_network(&self.world.network);
+        for flapping in links
+            .iter_mut()
+            .filter_map(|link| link.fault.flapping.as_mut())
+        {
+            flapping.since_ms += ORIGIN_MS as u64;
+        }
+        let network = &self.world.network;
+        let cuts = Vec::from_iter(network.cuts().filter(|(from, to)| from != to));
+        let mut flaps = network.flapping.clone();
+        flaps.retain(|way, _| !cuts.contains(way));
+        let known = self.truth.cuts.last().zip(self.truth.flaps.last());
+        if known.map_or(!links.is_empty(), |known| known != (&cuts, &flaps)) {
             let at_ms = ORIGIN_MS + self.world.agenda.now() as f64;
-            let point = Point::new(at_ms, CLIENT, 0, What::Links(links.collect()));
+            let point = Point::new(at_ms, CLIENT, 0, What::Links(links));
             self.truth.cuts.push(cuts);
+            self.truth.flaps.push(flaps);
             self.truth.cuts_ms.push(self.world.agenda.now());
             self.post((CLIENT, 0), &Report::Points(vec![point]));
         }

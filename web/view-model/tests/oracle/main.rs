@@ -27,7 +27,7 @@ use self::cluster::Cluster;
 
 const SEEDS: u64 = 40;
 /// Seeds with kinds of claims that the first ones lack. With `--nocapture`, a run prints a seed for each kind.
-const RARE: &[u64] = &[50, 57, 114, 312, 420, 440, 798];
+const RARE: &[u64] = &[50, 57, 114, 312, 420, 440, 798, cluster::HUNG_LEADER];
 
 /// Ends a check with a sentence that says what is false.
 macro_rules! ensure {
@@ -104,6 +104,8 @@ fn a_leader_that_resumes_is_not_said_to_be_paused() {
 
 #[test]
 fn a_response_from_another_cluster_confirms_nothing() {
+    // Later editions have added flapping links to this seed.
+    tabraft::edition::set(6);
     assert_eq!(check(2_171), Ok(()));
 }
 

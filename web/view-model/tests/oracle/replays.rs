@@ -157,7 +157,8 @@ impl Replay<'_> {
             &Claim::LeaderLost { node, how: Loss::Paused } => (then(node).state, then(node).node.role) == (State::Paused, Role::Leader),
             &Claim::LeaderLost { node, how: Loss::CutFrom(ref others) } =>
                 has_led(node, then(node).turn.epoch) && !others.is_empty()
-                    && others.iter().all(|other| truth.cuts.iter().any(|cuts| cuts.contains(&(node, *other)) || cuts.contains(&(*other, node)))),
+                    && others.iter().all(|other| truth.cuts.iter().any(|cuts| cuts.contains(&(node, *other)) || cuts.contains(&(*other, node)))
+                        || truth.flaps.iter().any(|flaps| flaps.contains_key(&(node, *other)))),
             &Claim::LeaderLost { node, how: Loss::NoMajority } => {
                 let follows = |fact: &Fact| fact.node.term <= then(node).node.term;
                 has_led(node, then(node).turn.epoch)

@@ -127,7 +127,11 @@ impl Check<'_> {
                 let fits = |at: &usize| {
                     let (old, new) = (at.checked_sub(1).map_or(&[][..], |at| &truth.cuts[at]), &truth.cuts[*at]);
                     change.cut.iter().all(|way| new.contains(way) && !old.contains(way))
-                        && change.healed.iter().all(|way| old.contains(way) && !new.contains(way))
+                        && change.flapping.iter().all(|(way, _)| truth.flaps[*at].contains_key(way))
+                        && change.healed.iter().all(|way| {
+                            let flapped = at.checked_sub(1).is_some_and(|at| truth.flaps[at].contains_key(way));
+                            (old.contains(way) || flapped) && !new.contains(way) && !truth.flaps[*at].contains_key(way)
+                        })
                         && self.is_near(row.at_ms, truth.cuts_ms[*at])
                 };
                 (0..truth.cuts.len()).find(fits).map(|at| truth.cuts_ms[at])
@@ -229,6 +233,20 @@ impl Check<'_> {
         }) {
             return false;
         }
+        let old = election
+            .failover
+            .as_ref()
+            .and_then(Failover::transferred_by);
+        let was_stuck = |old: u64| {
+            let mut facts = self.truth.facts[&old].iter();
+            facts.any(|fact| {
+                (fact.node.role, fact.node.term + 1) == (Role::Leader, term)
+                    && fact.durable < fact.node.commit
+            })
+        };
+        if election.is_disk_handover && !old.is_some_and(was_stuck) {
+            return false;
+        }
         if row.cause == Cause::Unknown {
             return self.is_near(at_ms, won.at_ms);
         }
@@ -247,6 +265,7 @@ impl Check<'_> {
             Cause::Links(change) => change
                 .cut
                 .iter()
+                .chain(change.flapping.iter().map(|(way, _)| way))
                 .any(|(from, to)| from == leader || to == leader),
             _ => {
                 self.replay(*leader)

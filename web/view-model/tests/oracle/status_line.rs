@@ -98,6 +98,13 @@ pub fn check(
     );
     for claim in &summary.claims {
         ensure!(moment.is_true(claim), "the status line claims {claim:?}");
+        if let Claim::Leads { node, .. } | Claim::CanCommit { node, .. } = *claim {
+            ensure!(
+                moment.runs(node, |leader| moment.can_commit_steadily(leader))
+                    || summary.claims.contains(&Claim::NeedsFlappingLinks { node }),
+                "the status line doesn't say that node {node} needs a flapping link: {summary:?}"
+            );
+        }
     }
     Ok(())
 }
@@ -132,6 +139,22 @@ impl Moment<'_> {
         let accepts =
             |id| !self.is_cut(leader.id, id) && self.runs(id, |voter| voter.term <= leader.term);
         leader.role == Role::Leader && is_majority(&leader.membership, accepts)
+    }
+
+    fn flaps(&self, a: u64, b: u64) -> bool {
+        self.links.iter().any(|link| {
+            link.fault.flapping.is_some() && [(a, b), (b, a)].contains(&(link.from, link.to))
+        })
+    }
+
+    /// Whether it can also commit while all flapping links are down.
+    fn can_commit_steadily(&self, leader: &Report) -> bool {
+        let accepts = |id| {
+            !self.is_cut(leader.id, id)
+                && !self.flaps(leader.id, id)
+                && self.runs(id, |voter| voter.term <= leader.term)
+        };
+        is_majority(&leader.membership, accepts)
     }
 
     fn voters(&self) -> Vec<u64> {
@@ -186,12 +209,10 @@ impl Moment<'_> {
                     .any(|(_, real)| *real == how)
         };
         let is_intact = |id: u64| !(is_down(&id) && has(&id, Code::Damaged));
-        let pairs = |is_cut| {
+        let pairs = |has_fault: fn(&LinkFault) -> bool| {
             let drawn = self.status.ids(|node| node.member || node.is_hosted());
             let links = self.links.iter().filter(|link| {
-                link.fault.is_cut() == is_cut
-                    && drawn.contains(&link.from)
-                    && drawn.contains(&link.to)
+                has_fault(&link.fault) && drawn.contains(&link.from) && drawn.contains(&link.to)
             });
             BTreeSet::from_iter(links.map(|link| (link.from.min(link.to), link.from.max(link.to))))
                 .len()
@@ -217,13 +238,16 @@ impl Moment<'_> {
                 (running, voters, Some(missing)) == (real, self.voters().len(), self.distance(true))
             },
             Claim::MajorityLost { newest } => !is_majority(&self.members, is_intact) && newest.is_none_or(is_intact),
-            Claim::Partitioned => pairs(true) > 0 && !self.running().any(|node| self.can_win(node, false)),
-            Claim::LogsTooOld => pairs(true) > 0 && !self.running().any(|node| self.can_win(node, true)),
+            Claim::Partitioned => pairs(LinkFault::is_cut) > 0 && !self.running().any(|node| self.can_win(node, false)),
+            Claim::LogsTooOld => pairs(LinkFault::is_cut) > 0 && !self.running().any(|node| self.can_win(node, true)),
             Claim::CutOff { ids, leader } => ids.iter().all(|id| self.is_cut(*id, *leader)),
             Claim::Spare(count) => self.distance(false) == Some(count + 1),
             Claim::StuckDisks { ids } => ids.iter().all(|id| has(id, Code::StorageStuck)),
-            Claim::CutLinks(count) => *count == pairs(true),
-            Claim::ImpairedLinks(count) => *count == pairs(false),
+            Claim::CutLinks(count) => *count == pairs(LinkFault::is_cut),
+            Claim::ImpairedLinks(count) => *count == pairs(|fault| !fault.is_cut() && !fault.flaps()),
+            Claim::FlappingLinks(count) => *count == pairs(LinkFault::flaps),
+            &Claim::FlappingNode { node } => self.status.ids(|other| other.member && other.id != node).iter().all(|other| self.flaps(node, *other)),
+            &Claim::NeedsFlappingLinks { node } => self.runs(node, |leader| self.can_commit(leader) && !self.can_commit_steadily(leader)),
             Claim::CatchingUp { ids } => ids.iter().all(|id| self.running().any(|leader| {
                 leader.membership.learners.contains(id) && self.runs(*id, |learner| learner.last_index < leader.last_index)
             })),

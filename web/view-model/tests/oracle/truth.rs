@@ -28,9 +28,11 @@ pub struct Truth {
     /// By node and epoch.
     pub ended: BTreeMap<(u64, u64), Ending>,
     pub ended_ms: BTreeMap<(u64, u64), u64>,
-    /// The cut links, each time that they changed, and those times.
+    /// The cut links, each time that any links changed, and those times.
     pub cuts: Vec<Vec<(u64, u64)>>,
     pub cuts_ms: Vec<u64>,
+    /// The flapping links at those times.
+    pub flaps: Vec<BTreeMap<(u64, u64), model::Flapping>>,
     /// Nodes, each with the index of a snapshot that it got from a leader.
     pub installed: BTreeSet<(u64, u64)>,
     /// All messages between nodes, each with whether it was lost.

@@ -25,6 +25,7 @@ impl Conditions {
     /// Cut links are faults, so they don't count here.
     pub fn new(settings: &Settings, status: &Status, links: &[FaultyLink]) -> Self {
         let behaviour = settings.behaviour();
+        // `disk_handover=off` is always listed, because older rows of ordinary servers were measured with the handover.
         let is_of_behaviour = |name| {
             RULE_NAMES.contains(&name) || ["succession", "salvage", "revive"].contains(&name)
         };
@@ -54,6 +55,7 @@ impl Conditions {
         let mut common = LinkFault {
             duplicate_pct: 0.0,
             jitter_ms: 0.0,
+            flapping: None,
             ..first
         };
         if !uncut.all(|fault| fault == common) {
@@ -78,6 +80,7 @@ impl Conditions {
             usual.changed(&behaviour).unwrap_or(usual),
             self.other.clone(),
         );
+        settings.disk_handover = true;
         settings.tick_ms = self.timeout_ms / ELECTION_TICKS as u64;
         (settings.all_links.delay_ms, settings.all_links.loss_pct) =
             (self.link_delay_ms, self.loss_pct);

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::trial::{GIVE_UP_TIMEOUTS, HOLD_TIMEOUTS};
+use super::trial::{GIVE_UP_TIMEOUTS, HOLD_TIMEOUTS, lasting_timeouts};
 use crate::Change;
 use crate::experiments::fault::{Failure, Fault, Who};
 use crate::settings::{Behaviour, Settings};
@@ -69,9 +69,12 @@ impl Planned {
             .unwrap_or_else(|_| settings.clone());
         let timeouts = match (self.failure.who, self.failure.fault) {
             (Who::Leader, Fault::Deaf) if !settings.rules().check_quorum => GIVE_UP_TIMEOUTS,
+            (Who::Leader, Fault::HungDisk) if !settings.disk_handover || settings.is_paper => {
+                GIVE_UP_TIMEOUTS + HOLD_TIMEOUTS
+            }
             // The next trial waits until the node has forgotten its disk's fault.
             (_, Fault::HungDisk) => 2.0 * HOLD_TIMEOUTS,
-            _ => HOLD_TIMEOUTS,
+            (_, fault) => lasting_timeouts(fault)[0],
         };
         OVERHEAD_MS
             + OVERHEAD_DELAYS * settings.all_links.delay_ms
@@ -90,16 +93,19 @@ pub enum Question {
     Loss,
     /// What pre-vote and check quorum prevent.
     Rules,
+    /// What a follower with a flapping network costs, with pre-vote and without it.
+    Flapping,
 }
 
 impl Question {
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 7] = [
         Self::Servers,
         Self::Worst,
         Self::Timeout,
         Self::SlowDisk,
         Self::Loss,
         Self::Rules,
+        Self::Flapping,
     ];
 
     /// `fault` is that of [`Self::Servers`]. Answers find stored rows by their places, so the order must stay.
@@ -166,6 +172,13 @@ impl Question {
                 ]
                 .map(|row| [row.clone().with(&servers), row.with(&neither)])
                 .concat()
+            }
+            Self::Flapping => {
+                let with_pre_vote = row(Who::Follower, Fault::Flap).with(&servers);
+                let without = with_pre_vote
+                    .clone()
+                    .with(&Change::of(&[("pre_vote", "off")]));
+                vec![with_pre_vote, without]
             }
         };
         Plan {

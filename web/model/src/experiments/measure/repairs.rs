@@ -11,7 +11,7 @@ pub struct Repairs {
     pub paused: Vec<u64>,
     /// The nodes whose disks are slow, full or failing.
     pub faulty_disks: Vec<u64>,
-    /// Each cut direction between two members, as sender and receiver.
+    /// Each cut or flapping direction between two members, as sender and receiver.
     pub cut_links: Vec<(u64, u64)>,
 }
 
@@ -23,7 +23,7 @@ impl Repairs {
             faulty_disks: status.ids(|node| node.is_hosted() && node.disk_fault.kind().is_some()),
             cut_links: all_links(status, links)
                 .iter()
-                .filter(|link| link.fault.is_cut())
+                .filter(|link| link.fault.is_cut() || link.fault.flaps())
                 .map(|link| (link.from, link.to))
                 .collect(),
         }

@@ -23,6 +23,7 @@ impl Host {
             WorkerCall::Campaign => self.submit(Input::Campaign),
             WorkerCall::Update(faults, live, conditions) => {
                 self.node.set_rules(conditions.rules);
+                self.node.set_disk_handover(conditions.disk_handover);
                 self.set_tick_ms(conditions.tick_ms);
                 self.run_turn_without_input();
                 self.link_faults.links = faults;

@@ -17,10 +17,11 @@ impl LinkFaults {
     pub fn copies(
         &self,
         to: Address,
+        unix_ms: f64,
         random: &mut Rng,
     ) -> impl ExactSizeIterator<Item = Option<f64>> + use<> {
         let fault = match to {
-            Address::Node(to) => FaultyLink::in_force(&self.links, self.from, to),
+            Address::Node(to) => FaultyLink::in_force(&self.links, self.from, to).at(unix_ms),
             Address::Client(_) => LinkFault::default(),
         };
         if fault == LinkFault::default() {
@@ -42,6 +43,10 @@ mod tests {
     use super::*;
 
     fn copies(fault: LinkFault, to: Address) -> Vec<Option<f64>> {
+        copies_at(0.0, fault, to)
+    }
+
+    fn copies_at(unix_ms: f64, fault: LinkFault, to: Address) -> Vec<Option<f64>> {
         let (from, links) = (
             1,
             vec![FaultyLink {
@@ -50,7 +55,7 @@ mod tests {
                 fault,
             }],
         );
-        Vec::from_iter(LinkFaults { from, links }.copies(to, &mut Rng::with_seed(1)))
+        Vec::from_iter(LinkFaults { from, links }.copies(to, unix_ms, &mut Rng::with_seed(1)))
     }
 
     #[test]
@@ -58,6 +63,16 @@ mod tests {
         assert_eq!(copies(LinkFault::CUT, Address::Node(2)), []);
         assert_eq!(copies(LinkFault::CUT, Address::Node(3)), [None]);
         assert_eq!(copies(LinkFault::CUT, Address::Client(2)), [None]);
+    }
+
+    #[test]
+    fn a_flapping_link_loses_messages_only_while_it_is_down() {
+        let fault = LinkFault::flapping(crate::Flapping::USUAL.since(1_000));
+        let copies = |unix_ms| copies_at(unix_ms, fault, Address::Node(2));
+        assert_eq!(
+            [1_000.0, 2_999.0, 3_000.0, 5_000.0].map(copies),
+            [vec![], vec![], vec![None], vec![]]
+        );
     }
 
     #[test]

@@ -21,7 +21,7 @@
 //! - `ticks.rs`: the timer; `sleep.rs`: frozen tabs and sleeping computers
 //! - `succession.rs`: instant failover after the leader's crash
 //! - `archive.rs`: holds replies back until the archive has their entries
-//! - `link_faults.rs`: injected loss, delay and duplicates
+//! - `link_faults.rs`: injected loss, delay, duplicates and flapping
 //! - `observe.rs`: tells tabs what happens, with a [`recorder`] of events and a [`publisher`] of statuses
 //! - [`snapshot_interval`]: how long to wait between snapshots of many keys
 
@@ -260,7 +260,9 @@ impl Host {
         if self.drops_heartbeats && body.has_only_heartbeats() {
             return;
         }
-        let copies = self.link_faults.copies(to, &mut self.random);
+        let copies = self
+            .link_faults
+            .copies(to, self.now.unix_ms, &mut self.random);
         let turn = self.observe_send(to, &body, copies.len() == 0);
         let envelopes = std::iter::repeat_n(self.node.envelope(body), copies.len());
         for (envelope, delay_ms) in envelopes.zip(copies) {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use tabraft::node::facts::Response;
 use tabraft::node::{Event, Node, Refused, Rules};
-use tabraft::wire::{Address, Ask, Body, Envelope, RaftMessage, Request};
+use tabraft::wire::{Address, Ask, Body, Envelope, RaftKind, RaftMessage, Request};
 
 use crate::recording::message::{CLIENT, Message};
 use crate::recording::point::{Detail, Ending, NodeEvent, NodeState, Point, What};
@@ -65,6 +65,7 @@ pub struct Recorder {
     /// When the last gap ended.
     gap_end_ms: Option<f64>,
     rules: Rules,
+    is_disk_handover: bool,
     /// The number of the node's last refusal that was seen.
     refusal: u64,
     /// The same for its responses, and those of them that haven't left yet.
@@ -132,6 +133,7 @@ impl Recorder {
     pub fn look(&mut self, node: &Node, state: State, has_stored: bool) {
         let (seen, is_first) = (self.refusal, self.state.is_none());
         self.rules = node.rules();
+        self.is_disk_handover = node.is_disk_handover();
         self.add_changes(node, state, has_stored);
         self.add_preview(node);
         for response in node.responses_after(self.response) {
@@ -292,7 +294,11 @@ impl Recorder {
             && from == Address::Node(self.node)
         {
             for message in messages {
-                let detail = self.take_request_of(message);
+                let detail = if message.kind == RaftKind::TimeoutNow {
+                    self.is_disk_handover.then_some(Detail::DiskHandover)
+                } else {
+                    self.take_request_of(message)
+                };
                 if self.busy_ms.is_none() && (self.with_heartbeats || !message.is_heartbeat()) {
                     details.push(detail);
                 }

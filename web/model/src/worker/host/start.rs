@@ -51,8 +51,9 @@ impl Host {
             limits: stretched(assignment.live.limits, disk.recovered.snapshot_keys),
         };
         let damaged_snapshot = disk.recovered.fell_back_from;
-        let node = Node::with_rules(config, assignment.conditions.rules, disk.recovered)
+        let mut node = Node::with_rules(config, assignment.conditions.rules, disk.recovered)
             .map_err(|error| ApiError::new(Code::Damaged, error.to_string()))?;
+        node.set_disk_handover(assignment.conditions.disk_handover);
         let mut random = fastrand::Rng::with_seed(seed);
         let tick_ms = assignment.conditions.tick_ms;
         let mut host = Self {

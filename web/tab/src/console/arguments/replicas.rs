@@ -7,7 +7,7 @@ use super::{Arguments, WHOLE_MAX, whole};
 use model::archive::ARCHIVE;
 use model::settings::{Setting, Values};
 use model::worker::inside::{DiskQuery, RECORDS_MAX};
-use model::{ApiError, Change, DiskFault, LinkFault};
+use model::{ApiError, Change, DiskFault, Flapping, LinkFault};
 
 impl Arguments {
     /// The id of a node, or "archive".
@@ -105,12 +105,40 @@ impl Arguments {
     }
 
     pub fn fault(&self, at: u32) -> Result<LinkFault, ApiError> {
-        self.check_names(at, &["lossPct", "duplicatePct", "delayMs", "jitterMs"])?;
+        self.check_names(
+            at,
+            &["lossPct", "duplicatePct", "delayMs", "jitterMs", "flapping"],
+        )?;
+        let times = self.option(at, "flapping")?;
+        let flapping = if times.is_undefined() || times.is_null() {
+            None
+        } else if times.is_object() {
+            Some(Self(Array::of1(&times)).flapping(0)?)
+        } else {
+            return Err(ApiError::bad_argument(
+                "flapping must be an object, such as {downMs: 2000, upMs: 2000}.",
+            ));
+        };
         Ok(LinkFault {
             loss_pct: self.number(at, "lossPct", 100.0)?,
             duplicate_pct: self.number(at, "duplicatePct", 100.0)?,
             delay_ms: self.number(at, "delayMs", 60_000.0)?,
             jitter_ms: self.number(at, "jitterMs", 60_000.0)?,
+            flapping,
         })
+    }
+
+    /// `sinceMs` has no effect. It is accepted so that a script can set a fault that `links` has returned.
+    pub fn flapping(&self, at: u32) -> Result<Flapping, ApiError> {
+        self.check_names(at, &["downMs", "upMs", "sinceMs"])?;
+        let (least, most) = Flapping::PHASE_MS.into_inner();
+        let time = |name, usual| {
+            let ms = self.whole(at, name, least.into(), most.into())?;
+            Ok::<_, ApiError>(ms.map_or(usual, |ms| ms as u32))
+        };
+        Ok(Flapping::new(
+            time("downMs", Flapping::USUAL.down_ms)?,
+            time("upMs", Flapping::USUAL.up_ms)?,
+        ))
     }
 }

@@ -72,14 +72,8 @@ impl ClusterKind for SimulatedCluster {
 
     fn faults(&self) -> Vec<FaultyLink> {
         let mut faults = self.control.peers.links.borrow().faults();
-        for (from, to) in self.control.peers.time.moment().unwrap_or_default().cuts {
-            faults.retain(|link| (link.from, link.to) != (from, to));
-            faults.push(FaultyLink {
-                from,
-                to,
-                fault: LinkFault::CUT,
-            });
-        }
+        let moment = self.control.peers.time.moment().unwrap_or_default();
+        FaultyLink::overlay(&mut faults, moment.scenario_links);
         faults
     }
 }
@@ -101,7 +95,7 @@ impl SimulatedCluster {
         let on_moment = |moment: &Moment| {
             peers.tab.send(Event::Simulated {
                 running: moment.running.iter().copied().collect(),
-                has_cuts: !moment.cuts.is_empty(),
+                has_cuts: !moment.scenario_links.is_empty(),
             })
         };
         let ready = time.start(on_moment, |jump| {
@@ -120,6 +114,7 @@ impl SimulatedCluster {
         }
         record.complete = true;
         let start = Start {
+            disk_handover: settings.disk_handover,
             rules: settings.rules(),
             logs: own
                 .logs

@@ -192,7 +192,10 @@ impl Direction {
 
     /// Whether the fault is in force in this direction.
     fn has(self, ways: Ways, fault: LinkFault) -> bool {
-        let (there, back) = (ways.there == fault, ways.back == fault);
+        let (there, back) = (
+            ways.there.without_phase() == fault,
+            ways.back.without_phase() == fault,
+        );
         match self {
             Self::Both => there && back,
             Self::There => there,

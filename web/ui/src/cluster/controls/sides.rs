@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::Controls;
-use model::ApiError;
+use model::{ApiError, FaultyLink};
 use view_model::map::sides::{links_to_cut_off, links_to_join};
 
 /// From this many nodes, dropping one on another cuts both off. Of fewer nodes, cutting two off is the same as cutting off the third.
@@ -19,7 +19,6 @@ pub enum SideChange {
 }
 
 impl Controls {
-    /// Its sentence is empty, because the map and *What happened* show the change.
     pub async fn change_side(self, id: u64, change: SideChange) -> Result<String, ApiError> {
         let members = self.live.members.get_untracked();
         let links = match change {
@@ -29,6 +28,11 @@ impl Controls {
             }
             SideChange::Join(side) => links_to_join(id, &side, &members),
         };
+        self.change_links(links).await
+    }
+
+    /// Its sentence is empty, because the map and *What happened* show the change.
+    pub async fn change_links(self, links: Vec<FaultyLink>) -> Result<String, ApiError> {
         self.client.cluster().control()?.links.set(links).await?;
         Ok(String::new())
     }

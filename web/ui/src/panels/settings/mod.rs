@@ -52,6 +52,10 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
                     {fields(form::OPTIMIZATIONS)}
                 </div>
                 <div class="part">
+                    <h3>"An extension that etcd lacks"</h3>
+                    {fields(form::OWN_EXTENSIONS)}
+                </div>
+                <div class="part">
                     <h3>"Timing and network"</h3>
                     {fields(form::TIMING)}
                 </div>

@@ -8,6 +8,7 @@ use crate::nodes::verb::Verb;
 use crate::nodes::warning::warning;
 use crate::text::figures::count;
 use crate::text::node_names::nodes;
+use crate::text::time::rhythm;
 use model::State;
 use model::label;
 use model::settings::Settings;
@@ -24,12 +25,14 @@ impl MenuFacts {
                     items.extend(self.verbs(&[Verb::Replace]));
                 }
                 items.extend(self.reconnections());
+                items.extend(self.stop_flapping());
             }
             Group::Simulate => items.extend(self.expire_timer()),
             Group::Faults => {
                 items = self.verbs(&[Verb::Crash, Verb::Pause, Verb::Stop]);
                 items.extend(self.cut_off());
                 items.extend(self.opener(Submenu::Partition));
+                items.extend(self.flap());
                 items.extend(self.opener(Submenu::Disk));
             }
             Group::Manage => {
@@ -171,6 +174,31 @@ impl MenuFacts {
         let label = "Cut off from the other nodes";
         let can_be_cut_off = !self.neighbours().is_empty();
         can_be_cut_off.then(|| item(Action::CutOff, &self.test_id("cut-off"), label, explanation))
+    }
+
+    fn flap(&self) -> Option<Item> {
+        let explanation = format!("Its links repeat: {}.", rhythm(self.flapping));
+        let has_steady_links = self.links_to_steady().len() < self.links_to_flap().len();
+        has_steady_links.then(|| {
+            item(
+                Action::Flap,
+                &self.test_id("flap"),
+                "Make its network flap",
+                &explanation,
+            )
+        })
+    }
+
+    fn stop_flapping(&self) -> Option<Item> {
+        let label = "Stop its links from flapping";
+        (!self.links_to_steady().is_empty()).then(|| {
+            item(
+                Action::StopFlapping,
+                &self.test_id("stop-flapping"),
+                label,
+                "",
+            )
+        })
     }
 
     /// An item for each side of a partition that the node isn't on.

@@ -12,7 +12,7 @@ use super::allowed_verbs::AllowedVerbs;
 use super::look::Look;
 use super::verb::Verb;
 use crate::text::figures::head;
-use model::NodeStatus;
+use model::{FaultyLink, Flapping, LinkFault, NodeStatus};
 
 /// How many characters of a key or a value a label shows.
 const SHOWN_CHARACTERS: usize = 12;
@@ -23,6 +23,9 @@ pub struct MenuFacts {
     pub allowed: AllowedVerbs,
     /// The groups of members that can reach each other. There is one group unless the network is partitioned.
     pub sides: Vec<Vec<u64>>,
+    pub links: Vec<FaultyLink>,
+    /// The times with which the menu lets links flap.
+    pub flapping: Flapping,
     pub is_simulated: bool,
     pub has_paper_rules: bool,
     /// Whether tabs restart crashed nodes automatically.
@@ -103,6 +106,10 @@ pub enum Action {
     Verb(Verb),
     Open(Submenu),
     CutOff,
+    /// Sets [`MenuFacts::links_to_flap`].
+    Flap,
+    /// Sets [`MenuFacts::links_to_steady`].
+    StopFlapping,
     /// Connects the node with these nodes, and with no others.
     Join(Vec<u64>),
     ExpireTimer,
@@ -118,6 +125,25 @@ pub enum Action {
 }
 
 impl MenuFacts {
+    /// The node's links, flapping. A partition stays as it is.
+    pub fn links_to_flap(&self) -> Vec<FaultyLink> {
+        FaultyLink::around(
+            self.allowed.id,
+            &self.neighbours(),
+            LinkFault::flapping(self.flapping),
+        )
+    }
+
+    /// The node's links that flap now, without their flapping.
+    pub fn links_to_steady(&self) -> Vec<FaultyLink> {
+        let mut links = self.links.clone();
+        links.retain(|link| link.fault.flaps() && [link.from, link.to].contains(&self.allowed.id));
+        for link in &mut links {
+            link.fault.flapping = None;
+        }
+        links
+    }
+
     /// The other nodes that this node can reach.
     pub fn neighbours(&self) -> Vec<u64> {
         let id = self.allowed.id;

@@ -33,6 +33,8 @@ fn menu(change: impl Fn(&mut NodeStatus)) -> MenuFacts {
     MenuFacts {
         allowed: AllowedVerbs::new(&status, 2, access),
         sides: vec![vec![1, 2, 3]],
+        links: Vec::new(),
+        flapping: Flapping::USUAL,
         is_simulated: false,
         has_paper_rules: false,
         restarts_crashed_nodes: false,
@@ -81,7 +83,7 @@ fn a_healthy_follower_has_faults_management_and_inspection() {
         [
             "",
             "",
-            "crash-2 pause-2 stop-2 cut-off-2 partition-list-2 break-list-2",
+            "crash-2 pause-2 stop-2 cut-off-2 partition-list-2 flap-2 break-list-2",
             "transfer-2 put-here open-tab-2 snapshot-list-2 membership-list-2",
             "look-inside state-list-2"
         ]
@@ -105,6 +107,28 @@ fn the_first_item_brings_the_node_back() {
         ..healthy()
     };
     assert_eq!(first(cut_off), "Reconnect to nodes 1 and 3");
+}
+
+#[test]
+fn a_flapping_node_is_offered_the_way_back() {
+    let flapping = MenuFacts {
+        links: healthy().links_to_flap(),
+        ..healthy()
+    };
+    assert_eq!(
+        FaultyLink::flapping_node(&flapping.links, &[1, 2, 3]),
+        Some(2)
+    );
+    assert_eq!(
+        explanation(&healthy(), "flap-2"),
+        "Its links repeat: 2 s down, 2 s up."
+    );
+    assert_eq!(test_ids(&flapping, &[Group::Recover]), "stop-flapping-2");
+    assert!(!test_ids(&flapping, &[Group::Faults]).contains("flap-2"));
+    assert_eq!(
+        flapping.links_to_steady(),
+        FaultyLink::around(2, &[1, 3], LinkFault::default())
+    );
 }
 
 #[test]

@@ -49,7 +49,7 @@ impl Trial {
         // People cut a node off link by link.
         let isolates = new
             .values()
-            .any(|fault| matches!(fault, Fault::Cut | Fault::Deaf));
+            .any(|fault| matches!(fault, Fault::Cut | Fault::Deaf | Fault::Flap));
         self.fault
             .take_if(|fault| isolates && matches!(fault.failure.fault, Fault::Link | Fault::Deaf));
         let who = |id| self.roles.role_at(id, self.failed_by(id, now_ms));

@@ -24,6 +24,7 @@ use super::trace::Answer;
 use crate::Status;
 use crate::experiments::fault::{Failure, Fault, Target};
 use crate::experiments::ledger::writes::Writes;
+use crate::settings::FLAP_TIMEOUTS;
 
 pub const WRITE_EVERY_MS: f64 = 20.0;
 /// A later tick would add to the wait.
@@ -33,6 +34,16 @@ pub const SUSPENDED_MS: f64 = 2_000.0;
 /// A fault lasts at least and at most so many election timeouts.
 pub const HOLD_TIMEOUTS: f64 = 4.0;
 pub const GIVE_UP_TIMEOUTS: f64 = 12.0;
+
+/// The least and the most time that a fault lasts, in election timeouts. Flapping goes on for longer, until just before the
+/// node's links would go down for the third time.
+pub fn lasting_timeouts(fault: Fault) -> [f64; 2] {
+    let hold = match fault {
+        Fault::Flap => 4.0 * f64::from(FLAP_TIMEOUTS) - 1.0,
+        _ => HOLD_TIMEOUTS,
+    };
+    [hold, hold + GIVE_UP_TIMEOUTS - HOLD_TIMEOUTS]
+}
 
 /// The cluster, as the measuring tab knows it.
 #[derive(Clone, Debug)]
@@ -226,9 +237,9 @@ impl Trial {
 
     /// Returns its end, once it has lasted long enough.
     fn end_fault_if_due(&mut self) -> Option<End> {
-        let from_ms = self.fault.as_ref()?.from_ms;
-        let [hold_ms, give_up_ms] =
-            [HOLD_TIMEOUTS, GIVE_UP_TIMEOUTS].map(|count| from_ms + self.timeouts_ms(count));
+        let fault = self.fault.as_ref()?;
+        let [hold_ms, give_up_ms] = lasting_timeouts(fault.failure.fault)
+            .map(|count| fault.from_ms + self.timeouts_ms(count));
         // Only an acknowledgement shows that no wait is cut short.
         let had_recovered = self.has_recovered() && !self.writer.since(hold_ms).is_empty();
         let at_ms = self.tick_ms;

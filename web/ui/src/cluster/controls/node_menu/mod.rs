@@ -158,6 +158,8 @@ fn facts(node: NodeControls, actions: Actions, status: Memo<NodeStatus>) -> Memo
     Memo::new(move |_| MenuFacts {
         allowed: node.allowed.get(),
         sides: sides(&live.members.get(), &live.faults.get()),
+        links: live.faults.get(),
+        flapping: controls.settings.with(|settings| settings.flapping()),
         is_simulated: controls.client.capabilities().time,
         has_paper_rules: controls.settings.with(|settings| settings.is_paper),
         restarts_crashed_nodes: controls.revives(),
@@ -266,6 +268,12 @@ impl OpenMenu {
             Action::Open(submenu) => self.open(submenu),
             Action::CutOff => {
                 actions.run(controls.change_side(id, SideChange::CutOffWith(Vec::new())))
+            }
+            Action::Flap => {
+                actions.run(controls.change_links(self.facts.read_untracked().links_to_flap()))
+            }
+            Action::StopFlapping => {
+                actions.run(controls.change_links(self.facts.read_untracked().links_to_steady()))
             }
             Action::Join(side) => actions.run(controls.change_side(id, SideChange::Join(side))),
             Action::Compact => actions.run(controls.snapshot_and_compact(id)),
