@@ -43,7 +43,8 @@ impl AppState {
         let shown = Shown::new(live, client.capabilities(), reports.settings);
         let player = Player::new(client, shown);
         UnansweredWrites::provide(client);
-        let controls = Controls::new(client, live, reports, Results::follow(client, live));
+        let results = Results::follow(client, live, player);
+        let controls = Controls::new(client, live, reports, results);
         let guide = GuideState::default();
         guide.experiment.set(cluster.page.settings().experiment);
         updates::subscribe(cluster, live, reports, move || player.forget_past());

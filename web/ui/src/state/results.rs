@@ -7,12 +7,14 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use crate::state::live::{Client, Live};
+use crate::state::shown::player::Player;
 use crate::state::unanswered::UnansweredWrites;
+use crate::widgets::signal::set_if_changed;
 use browser::clock::cluster_ms;
 use model::settings::activity::{Activity, ActivityId, Kind};
 use model::{Event, Update};
 use tab::Cluster;
-use view_model::results::row::{Experiment, Row, SeriesKind};
+use view_model::results::row::{Experiment, Row, RowId, SeriesKind};
 use view_model::results::{self, Input};
 
 /// Cheap to copy.
@@ -23,6 +25,10 @@ pub struct Results {
     has_input: Trigger,
     /// The rows of the live cluster, oldest first.
     pub rows: RwSignal<Vec<Row>>,
+    /// The rows that views show, oldest first: those of the saved recording while one is open, and otherwise the live ones.
+    pub shown: Memo<Vec<Row>>,
+    /// The row that the visitor has chosen, in the list or in another view. The list opens it, and scrolls to it.
+    pub chosen: RwSignal<Option<RowId>>,
 }
 
 /// What the last update of the settings has said.
@@ -37,15 +43,33 @@ struct LastUpdate {
 
 impl Results {
     /// Follows the cluster for the lifetime of the page, also while a lesson or a node's view hides the list.
-    pub fn follow(client: Client, live: Live) -> Self {
+    pub fn follow(client: Client, live: Live, player: Player) -> Self {
         let cluster = client.cluster();
         let settings = cluster.page.capabilities.control.then(|| editable(cluster));
+        let rows = RwSignal::<Vec<Row>>::default();
+        let saved = Memo::new(move |_| {
+            let run = player.run()?;
+            Some(results::Results::of_recording(&run.history).rows().to_vec())
+        });
         let me = Self {
             live,
             machine: StoredValue::new(results::Results::new(settings)),
             has_input: Trigger::new(),
-            rows: RwSignal::default(),
+            rows,
+            shown: Memo::new(move |_| saved.get().unwrap_or_else(|| rows.get())),
+            chosen: RwSignal::new(None),
         };
+        // Each recording has its own ids.
+        Effect::new(move |_| {
+            saved.track();
+            set_if_changed(me.chosen, None);
+        });
+        Effect::new(move |_| {
+            let is_gone = |id| me.shown.read().iter().all(|row| row.id != id);
+            if me.chosen.get().is_some_and(is_gone) {
+                me.chosen.set(None);
+            }
+        });
         for event in cluster.page.events.since(0) {
             me.on_event(&event);
         }

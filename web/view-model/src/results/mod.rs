@@ -11,8 +11,10 @@
 pub mod conditions;
 mod disks;
 mod election;
+mod label;
 pub mod links;
 pub mod markdown;
+pub mod numbers;
 mod recorded;
 mod reported;
 pub mod row;
@@ -21,6 +23,7 @@ pub mod words;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use self::numbers::Dropped;
 use self::reported::{Report, Series};
 use self::row::{Cause, Effect, Experiment, Row, RowId, SeriesKind};
 use crate::history::History;
@@ -68,6 +71,8 @@ pub enum Input {
 pub struct Results {
     /// Oldest first.
     rows: Vec<Row>,
+    /// The rows that were dropped last.
+    dropped: VecDeque<Dropped>,
     /// Oldest first.
     reports: VecDeque<Report>,
     series: VecDeque<Series>,
@@ -87,6 +92,7 @@ impl Results {
     pub fn new(settings: Option<Arc<Settings>>) -> Self {
         Self {
             rows: Vec::new(),
+            dropped: VecDeque::new(),
             reports: VecDeque::new(),
             series: VecDeque::new(),
             settings,
@@ -148,6 +154,8 @@ impl Results {
                 // The visitor must still learn what becomes of these.
                 self.rows
                     .retain(|row| matches!(&row.cause, Cause::Write(write) if write.is_open()));
+                self.dropped.clear();
+                self.renumber(0);
             }
             Input::Settings {
                 settings,
@@ -194,6 +202,8 @@ impl Results {
         for row in &mut self.rows {
             row.effects.retain(|(at_ms, _)| *at_ms < from_ms);
         }
+        self.dropped.retain(|old| old.at_ms < from_ms);
+        self.renumber(self.rows.partition_point(|row| row.at_ms < from_ms));
     }
 
     /// Adds a row in its place, and returns its position.
@@ -207,12 +217,14 @@ impl Results {
         let position = self.rows.partition_point(|row| row.at_ms <= at_ms);
         let row = Row {
             id,
+            number: 0,
             at_ms,
             cause,
             effects: Vec::new(),
             settings: self.settings_at(at_ms, reports),
         };
         self.rows.insert(position, row);
+        self.renumber(position);
         position
     }
 
@@ -227,10 +239,6 @@ impl Results {
     /// The position of the newest row that meets a condition.
     fn newest(&self, is_wanted: impl Fn(&Row) -> bool) -> Option<usize> {
         self.rows.iter().rposition(is_wanted)
-    }
-
-    fn limit(&mut self) {
-        self.rows.drain(..self.rows.len().saturating_sub(ROWS_MAX));
     }
 }
 

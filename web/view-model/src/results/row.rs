@@ -30,6 +30,8 @@ impl RowId {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Row {
     pub id: RowId,
+    /// The number that the list and the timeline show. It counts the rows in the order of time, from 1 after *Clear*.
+    pub number: u32,
     /// When the cause happened, in Unix milliseconds.
     pub at_ms: f64,
     pub cause: Cause,
@@ -300,6 +302,19 @@ impl Cause {
     /// Whether both could be the same cause, read twice.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         discriminant(self) == discriminant(other)
+    }
+
+    /// Whether somebody has asked for it, in any tab.
+    pub(super) fn is_by_visitor(&self) -> bool {
+        match self {
+            Self::Down { how, .. } => match how {
+                Down::Ended(ending) => *ending != Ending::Unknown,
+                Down::Moved => true,
+                Down::Failed(_) | Down::Frozen(_) | Down::Silent => false,
+            },
+            Self::Answers { .. } | Self::StartFailed { .. } | Self::Unknown => false,
+            _ => true,
+        }
     }
 
     /// Whether it has changed if this node runs, or whom the node reaches.

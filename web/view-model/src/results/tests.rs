@@ -5,6 +5,7 @@ use std::sync::Arc;
 use tabraft::node::facts::CampaignCause;
 
 use super::markdown::markdown;
+use super::numbers::dropped_count;
 use super::row::{Experiment, SeriesKind};
 use super::words::RowText;
 use super::{Input, REPORTS_MAX, ROWS_MAX, Results};
@@ -577,6 +578,25 @@ fn many_crashes_keep_the_newest_rows_even_if_the_recording_drops_them() {
         rows[ROWS_MAX - 1],
         "Node 3's disk was slowed by 300 ms per write."
     );
+}
+
+#[test]
+fn the_visitors_rows_are_dropped_last_and_all_rows_keep_their_numbers() {
+    let mut tab = Tab::new();
+    tab.configure(&Change::of(&[("pre_vote", "off")]));
+    for _ in 0..3 * ROWS_MAX {
+        tab.occur(2, failed(None));
+        tab.update();
+    }
+    let rows = tab.results.rows();
+    let numbers = Vec::from_iter(rows.iter().map(|row| row.number));
+    assert_eq!(numbers, Vec::from_iter([1].into_iter().chain(203..=301)));
+    assert_eq!(RowText::new(&rows[0]).label, "pre-vote off");
+    assert_eq!(dropped_count(rows), 201);
+    tab.send(Input::Clear);
+    tab.end(3, Ending::Crashed);
+    tab.update();
+    assert_eq!(tab.results.rows()[0].number, 1);
 }
 
 #[test]

@@ -20,7 +20,7 @@ use model::{DiskFault, DiskFaultKind, Stored, label};
 /// The title of a node that moves, until it has arrived.
 const MOVING: &str = "was told to move to another tab";
 
-/// Decides a row's symbol and colour.
+/// Decides the colour of a row's number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     Down,
@@ -39,26 +39,18 @@ pub enum Kind {
 impl Kind {
     /// For `data-kind` and the style sheet.
     pub fn name(self) -> &'static str {
-        self.name_and_symbol().0
-    }
-
-    pub fn symbol(self) -> &'static str {
-        self.name_and_symbol().1
-    }
-
-    fn name_and_symbol(self) -> (&'static str, &'static str) {
         match self {
-            Self::Down => ("down", "✕"),
-            Self::Pause => ("pause", "‖"),
-            Self::Links => ("links", "≠"),
-            Self::Disk => ("disk", "▤"),
-            Self::Repair => ("repair", "↻"),
-            Self::Election => ("election", "★"),
-            Self::Members => ("members", "±"),
-            Self::Setting => ("setting", "⚙\u{fe0e}"),
-            Self::Series => ("series", "≡"),
-            Self::Write => ("write", "?"),
-            Self::Note => ("note", "•"),
+            Self::Down => "down",
+            Self::Pause => "pause",
+            Self::Links => "links",
+            Self::Disk => "disk",
+            Self::Repair => "repair",
+            Self::Election => "election",
+            Self::Members => "members",
+            Self::Setting => "setting",
+            Self::Series => "series",
+            Self::Write => "write",
+            Self::Note => "note",
         }
     }
 }
@@ -66,6 +58,8 @@ impl Kind {
 #[derive(Clone, Debug, PartialEq)]
 pub struct RowText {
     pub kind: Kind,
+    /// Two or three words for its mark in the timeline, such as "node 3 crashed". They never have the visitor's own text.
+    pub label: String,
     /// The visitor's own text, which comes before the title.
     pub subject: Option<String>,
     pub title: String,
@@ -98,6 +92,7 @@ impl RowText {
         }
         text.add_recoveries(row);
         text.title.push('.');
+        text.label = super::label::label(row);
         text
     }
 
@@ -127,6 +122,7 @@ impl RowText {
     fn titled(kind: Kind, title: impl Into<String>) -> Self {
         Self {
             kind,
+            label: String::new(),
             subject: None,
             title: title.into(),
             figure: None,

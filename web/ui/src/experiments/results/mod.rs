@@ -1,5 +1,6 @@
 //! The list *What happened*, at the top of the side column. [`view_model::results`] makes its rows, and [`row`] draws one.
 
+mod anchor;
 mod announcer;
 mod row;
 
@@ -9,17 +10,20 @@ use leptos::ev::PointerEvent;
 use leptos::html;
 use leptos::prelude::*;
 
+use self::anchor::Anchor;
 use self::announcer::Announcer;
 use self::row::ResultRow;
 use crate::experiments::measure::Measuring;
 use crate::panels::copy_link::copy_text;
 use crate::state::results::Results;
 use crate::state::shown::player::Player;
-use crate::widgets::focus::{bring_into_view, focus_first};
+use crate::widgets::focus::focus_first;
 use crate::widgets::time::time_of_day;
+use view_model::results::Input;
 use view_model::results::markdown::markdown;
+use view_model::results::numbers::dropped_count;
 use view_model::results::row::{Row, RowId};
-use view_model::results::{self, Input};
+use view_model::text::figures::count;
 
 /// How long the button says "Copied".
 const COPIED_FOR: Duration = Duration::from_secs(5);
@@ -37,11 +41,7 @@ enum Copied {
 #[component]
 pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> impl IntoView {
     let shown = player.shown;
-    let saved = Memo::new(move |_| {
-        let run = player.run()?;
-        Some(results::Results::of_recording(&run.history).rows().to_vec())
-    });
-    let current = Memo::new(move |_| saved.get().unwrap_or_else(|| results.rows.get()));
+    let (current, chosen) = (results.shown, results.chosen);
     // While the pointer aims at the rows, they stay as they are.
     let is_held = RwSignal::new(false);
     let rows = Memo::new(move |held: Option<&Vec<Row>>| match held {
@@ -53,36 +53,48 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
     });
     let has_news = move || is_held.get() && *current.read() != *rows.read();
     let newest = Memo::new(move |_| rows.read().last().map(|row| row.id));
-    let chosen = RwSignal::new(None::<RowId>);
-    let open = Memo::new(move |_| {
-        let is_listed = |id: &RowId| rows.read().iter().any(|row| row.id == *id);
-        chosen.get().filter(is_listed).or(newest.get())
-    });
+    // While no row is chosen, the newest one is open.
+    let open = Memo::new(move |_| chosen.get().or(newest.get()));
     let (list, copied) = (NodeRef::<html::Ol>::new(), RwSignal::new(Copied::No));
+    let anchor = Anchor::new(list);
+    // The newest row when the visitor chose one.
+    let seen = RwSignal::new(None::<RowId>);
+    Effect::new(move |_| match chosen.get() {
+        Some(_) => {
+            seen.update(|seen| *seen = seen.or(newest.get_untracked()));
+            anchor.reveal();
+        }
+        None => {
+            seen.set(None);
+            anchor.release();
+        }
+    });
+    Effect::new(move |_| {
+        rows.track();
+        anchor.follow();
+    });
     Effect::new(move |before: Option<Option<RowId>>| {
         let Some(list) = list.get() else {
             return newest.get();
         };
-        // Closing the row that has the keyboard's focus would lose the focus.
-        if list.matches(":has(:focus-visible)").unwrap_or(false) {
-            chosen.update(|chosen| *chosen = chosen.or(before.flatten()));
-        } else {
-            chosen.set(None);
-            list.set_scroll_top(0);
+        if chosen.get_untracked().is_none() {
+            // Closing the row that has the keyboard's focus would lose the focus.
+            if list.matches(":has(.open :focus-visible)").unwrap_or(false) {
+                seen.set(before.flatten());
+                chosen.set(before.flatten());
+            } else {
+                anchor.release();
+            }
         }
         copied.set(Copied::No);
         newest.get()
     });
-    let choose = move |id| {
-        chosen.set(Some(id));
-        // The last row would open below the list's edge.
-        request_animation_frame(move || {
-            let list = list.try_get_untracked().flatten();
-            if let Some(row) = list.and_then(|list| list.query_selector(".open").ok()?) {
-                bring_into_view(&row);
-            }
-        });
-    };
+    let unseen = Memo::new(move |_| {
+        let is_new = |row: &&Row| seen.get().is_some_and(|seen| row.id > seen);
+        rows.read().iter().filter(is_new).count()
+    });
+    let choose =
+        move |id| chosen.update(|chosen| *chosen = Some(id).filter(|_| *chosen != Some(id)));
     // A test id must be unique, so only the newest row of each kind has it.
     let newest_with = move |has: fn(&Row) -> bool| {
         Memo::new(move |_| rows.read().iter().rfind(|row| has(row)).map(|row| row.id))
@@ -121,6 +133,7 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
             is_held.set(true);
         }
     };
+    let dropped = Memo::new(move |_| dropped_count(&rows.read()) as u64);
     let release = move || is_held.set(false);
     view! {
         <section
@@ -135,6 +148,20 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
                 <span class="news" data-testid="results-news" hidden=move || !has_news()>
                     "Point elsewhere to see what is new."
                 </span>
+                <button
+                    class="link newer"
+                    type="button"
+                    data-testid="results-newer"
+                    data-live-label
+                    title="Closes the row that you have opened, and shows the newest"
+                    hidden=move || unseen.get() == 0 || has_news()
+                    on:click=move |_| {
+                        chosen.set(None);
+                        request_animation_frame(|| _ = focus_first(".result-list .line"));
+                    }
+                >
+                    {move || format!("{} new", unseen.get())}
+                </button>
                 <button
                     class="link others"
                     type="button"
@@ -193,6 +220,7 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
                             row.or(last.cloned()).expect("a row is first drawn while it is listed")
                         })
                         is_open=Memo::new(move |_| open.get() == Some(id))
+                        is_chosen=Memo::new(move |_| chosen.get() == Some(id))
                         hook=Signal::derive(move || hook(id))
                         choose=move || choose(id)
                         on_action=release
@@ -201,6 +229,9 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
                     />
                 </For>
             </ol>
+            <p class="dropped" data-testid="results-dropped" hidden=move || dropped.get() == 0>
+                {move || format!("{} dropped to make room.", count(dropped.get(), "older row was", "older rows were"))}
+            </p>
         </section>
         <Announcer rows=results.rows />
     }

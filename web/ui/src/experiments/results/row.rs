@@ -21,6 +21,7 @@ use view_model::write_result::Tone;
 pub fn ResultRow(
     row: Memo<Row>,
     is_open: Memo<bool>,
+    is_chosen: Memo<bool>,
     hook: Signal<Option<&'static str>>,
     choose: impl Fn() + Copy + Send + Sync + 'static,
     /// Is called when one of its buttons leads elsewhere.
@@ -53,6 +54,7 @@ pub fn ResultRow(
     view! {
         <li
             class:open=is_open
+            class:chosen=is_chosen
             data-testid="results-row"
             data-kind=move || text.read().kind.name()
             data-claims=claims
@@ -65,9 +67,8 @@ pub fn ResultRow(
                     aria-expanded=move || is_open.get().to_string()
                     on:click=move |_| choose()
                 >
-                    <span class="symbol" aria-hidden="true">
-                        {move || text.read().kind.symbol()}
-                    </span>
+                    <span class="number">{move || row.read().number}</span>
+                    " "
                     <span class="cause">
                         {move || is_later.get().then(|| view! { <i class="later">"Later: "</i> })} {subject}
                         {move || text.read().title.clone()}

@@ -43,11 +43,11 @@ pub fn Welcome(
     let action = ActionStatus::passing().until_any_action();
     let has_question = !settings.question.is_empty();
     let is_exercise = move || has_question || shown.is_paper.get();
+    let has_rows = Memo::new(move |_| !controls.results.shown.read().is_empty());
     let hint = Memo::new(move |_| {
-        let hint = summary
-            .read()
-            .hint
-            .filter(|_| !shown.is_past() && !is_exercise() && !controls.is_measuring())?;
+        let hint = summary.read().hint.filter(|_| {
+            !has_rows.get() && !shown.is_past() && !is_exercise() && !controls.is_measuring()
+        })?;
         Some(format!("Try this: {}", hint.sentence()))
     });
     let is_room = client.cluster().room().is_some();
