@@ -38,6 +38,7 @@ pub mod sent_writes;
 pub mod settings;
 pub mod shortcuts;
 pub mod speed;
+pub mod stale_read;
 pub mod story;
 pub mod summary;
 pub mod term_colours;

@@ -46,6 +46,7 @@ pub async fn copy(link: String) -> Said {
         entry: None,
         next: None,
         is_unchanged: false,
+        is_outdated: false,
     }
 }
 

@@ -27,6 +27,8 @@ pub struct Said {
     pub entry: Option<u64>,
     /// Whether that entry changed nothing, as a refused compare-and-swap.
     pub is_unchanged: bool,
+    /// Whether the action has read a value that is known to be old.
+    pub is_outdated: bool,
 }
 
 /// A button after a result. Its action shows its own result in the same place.
@@ -59,6 +61,7 @@ impl From<String> for Said {
             next: None,
             entry: None,
             is_unchanged: false,
+            is_outdated: false,
         }
     }
 }
@@ -415,6 +418,7 @@ pub fn ActionMessage(
             is_unchanged,
             ..
         }) => format!("Done entry={index} unchanged={is_unchanged}"),
+        Outcome::Done(said) if said.is_outdated => "Outdated".to_owned(),
         Outcome::Done(_) => "Done".to_owned(),
         Outcome::Failed(error) => format!("Failed {}", error.code.name()),
     };
@@ -422,6 +426,7 @@ pub fn ActionMessage(
     let class = move || match (title(), outcome.get()) {
         (Some(title), _) => format!("told titled {}", title.class),
         (None, Outcome::Failed(_)) => "told bad".to_owned(),
+        (None, Outcome::Done(said)) if said.is_outdated => "told titled warn".to_owned(),
         (None, _) => "told".to_owned(),
     };
     let details = Memo::new(move |_| title()?.details);

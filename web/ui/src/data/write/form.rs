@@ -9,12 +9,13 @@ use super::fields::focused_textarea;
 use super::last_request::{Begun, LastRequest, Request};
 use super::requests::{Requests, if_changed, pair, with_verb};
 use super::result::{committed, quoted, with_duration};
+use super::stale::newer_value;
 use crate::cluster::controls::read_target::word;
 use crate::cluster::map::client::Outcome;
 use crate::state::choice::Choice;
 use crate::state::live::Client;
 use crate::state::replay::Replay;
-use crate::widgets::action::{ActionStatus, FollowUp};
+use crate::widgets::action::{ActionStatus, FollowUp, Said};
 use browser::clock;
 use model::outcome::WriteOutcome;
 use model::{ApiError, CallOptions, Code, Consistency, Written};
@@ -190,16 +191,24 @@ impl Form {
                     cluster.data.get(&key, options),
                 )
                 .await?;
-            let value = match found {
-                Some(value) => format!("“{key}” was {}.", quoted(&value)),
+            let value = match &found {
+                Some(value) => format!("“{key}” was {}.", quoted(value)),
                 None => format!("“{key}” did not exist."),
             };
             let how = format!("This was a {} read", word(options.consistency));
-            let mut sentence = format!("{value} {}", with_duration(self.client, how, start_ms));
-            if options.consistency == Consistency::Stale {
-                sentence += " The value may be outdated.";
+            let how = with_duration(self.client, how, start_ms);
+            if options.consistency == Consistency::Linearizable {
+                return Ok(Said::from(format!("{value} {how}")));
             }
-            Ok(sentence)
+            Ok(
+                match newer_value(self.client, &key, options.node, found).await {
+                    Some(newer) => Said {
+                        is_outdated: true,
+                        ..format!("{value} {newer}").into()
+                    },
+                    None => format!("{value} {how} The value may be outdated.").into(),
+                },
+            )
         });
     }
 

@@ -11,6 +11,7 @@ pub mod judge;
 pub mod last_request;
 pub mod requests;
 mod result;
+mod stale;
 
 use leptos::html;
 use leptos::prelude::*;

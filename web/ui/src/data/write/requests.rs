@@ -230,7 +230,7 @@ pub fn with_verb(verb: &str, key: &str) -> String {
     format!("{verb} {}", key_end(key, LETTERS))
 }
 
-fn asked_node(client: Client) -> u64 {
+pub fn asked_node(client: Client) -> u64 {
     client
         .cluster()
         .control()
