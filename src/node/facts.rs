@@ -1,5 +1,5 @@
-//! What only the node knows about its steps: why it campaigns, which request a response answers, what
-//! it has written, and what it found on its disk. Hosts record these facts, so that views needn't guess.
+//! What only the node knows about its steps: why it campaigns, which message raised its term, which request a response
+//! answers, what it has written, and what it found on its disk. Hosts record these facts, so that views needn't guess.
 //! They have no effect on the node.
 
 use std::collections::VecDeque;
@@ -28,6 +28,24 @@ pub enum CampaignCause {
     Transfer(NodeId),
     /// Its host reported the death of this leader, with [`Input::Succeed`](super::Input::Succeed).
     Succession(NodeId),
+}
+
+/// The message from which a node learned of a later term.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RaisedTerm {
+    pub from: NodeId,
+    pub kind: RaftKind,
+    pub term: u64,
+}
+
+impl RaisedTerm {
+    pub(super) fn by(message: &RaftMessage) -> Self {
+        Self {
+            from: message.from,
+            kind: message.kind,
+            term: message.term,
+        }
+    }
 }
 
 /// The request that a response answers.
@@ -132,6 +150,7 @@ pub(super) struct Facts {
     pub installed_snapshot: Option<u64>,
     recovered_state: Option<RecoveredState>,
     pub campaign_cause: Option<CampaignCause>,
+    raised_term: Option<RaisedTerm>,
     pub last_write: Option<DiskWrite>,
     pub is_disk_handover: bool,
     recovery: Recovery,
@@ -145,6 +164,7 @@ impl Facts {
             installed_snapshot: None,
             recovered_state: None,
             campaign_cause: None,
+            raised_term: None,
             last_write: None,
             is_disk_handover: false,
             recovery: Recovery {
@@ -174,6 +194,18 @@ impl Node {
     /// Whether its last transfer of leadership began because its disk hung, and not because its host asked for it.
     pub fn is_disk_handover(&self) -> bool {
         self.facts.is_disk_handover
+    }
+
+    /// The last message that has raised its term since it started.
+    pub fn raised_term(&self) -> Option<RaisedTerm> {
+        self.facts.raised_term
+    }
+
+    /// Notes a message that raft-rs has just handled, if the node has taken its term.
+    pub(super) fn note_raised_term(&mut self, message: RaisedTerm, old_term: u64) {
+        if old_term < message.term && message.term == self.term() {
+            self.facts.raised_term = Some(message);
+        }
     }
 
     /// Its last complete write.

@@ -1,7 +1,7 @@
 //! Handles incoming envelopes. They are checked and processed, or dropped and counted.
 
 use super::admit::{Rejection, admit};
-use super::facts::{AnsweredRequest, CampaignCause, span};
+use super::facts::{AnsweredRequest, CampaignCause, RaisedTerm, span};
 use super::requests::Hop;
 use super::{Node, Reason};
 use crate::wire::{Address, Body, Envelope, NodeId, RaftKind, RaftMessage};
@@ -68,6 +68,7 @@ impl Node {
             self.tell_not_member(from);
         }
         let timer = self.timer().filter(|_| self.rules.is_paper);
+        let (raised, old_term) = (RaisedTerm::by(&message), self.term());
         let stepped = match message.kind {
             RaftKind::HeartbeatResponse => self.on_heartbeat_answer(message),
             RaftKind::ReadIndex => self.on_read_index(message),
@@ -79,6 +80,7 @@ impl Node {
             }),
             _ => self.raw.step(message.into_raft()),
         };
+        self.note_raised_term(raised, old_term);
         self.note_response(kind, request, position);
         if let Some(timer) = timer {
             self.keep_timer(timer);

@@ -16,6 +16,7 @@ use bytes::Bytes;
 use raft::{ProgressState, SnapshotStatus};
 
 use super::admit::{Rejection, admit};
+use super::facts::RaisedTerm;
 use super::{ELECTION_TICKS, Node, Output};
 use crate::frame::Kind;
 use crate::wal::Snapshot;
@@ -347,9 +348,11 @@ impl Node {
             claimed.body = Bytes::from(bytes);
         }
         self.admitted_snapshot = Some(decoded);
+        let (raised, old_term) = (RaisedTerm::by(&message), self.term());
         if self.raw.step(message.into_raft()).is_err() {
             self.dropped.misaddressed += 1;
         }
+        self.note_raised_term(raised, old_term);
         self.settle();
         self.admitted_snapshot = None;
         self.installing = Some((from, index));

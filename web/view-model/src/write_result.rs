@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use serde::{Deserialize, Serialize};
+
 use crate::text::node_names::{nodes, with_verb};
 use model::outcome::{Discarded, FOLLOWED_MAX, LogCopy, Missing, Whereabouts, WriteOutcome};
 use model::{ApiError, Code};
@@ -22,7 +24,7 @@ pub enum Call<'a> {
     Failed(&'a ApiError),
 }
 
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Tone {
     Good,
     Neutral,

@@ -16,6 +16,7 @@ pub mod navigation;
 pub mod network_split;
 pub mod next_steps;
 pub mod node_menu;
+pub mod outages;
 pub mod page_states;
 pub mod replica_differences;
 pub mod results;
@@ -103,6 +104,8 @@ pub const CASES: &[Entry] = &[
     )
     .quick(),
     entry!(CHROMIUM, results::rows_stay_under_the_pointer_and_the_focus),
+    entry!(CHROMIUM, outages::a_flapping_follower_has_one_row).waiting(),
+    entry!(CHROMIUM, outages::an_old_value_is_called_outdated),
     entry!(CHROMIUM, results::the_list_fits_every_screen).quick(),
     entry!(CHROMIUM of BOTH, navigation::escape_works_in_a_nodes_view),
     entry!(CHROMIUM, navigation::scripts_highlight_their_controls).quick(),

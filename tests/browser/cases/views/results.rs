@@ -6,7 +6,7 @@ use tabraft_browser_tests::prelude::*;
 #[derive(Debug, Deserialize)]
 pub struct Row {
     pub kind: String,
-    claims: String,
+    pub claims: String,
     text: String,
 }
 

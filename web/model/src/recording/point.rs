@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use tabraft::node::Refused;
-use tabraft::node::facts::{AnsweredRequest, CampaignCause, DiskWrite, Recovery};
+use tabraft::node::facts::{AnsweredRequest, CampaignCause, DiskWrite, RaisedTerm, Recovery};
 use tabraft::wire::RaftKind;
 
 use crate::recording::command::CommandAt;
@@ -61,6 +61,8 @@ pub enum Detail {
     Recovered(Recovery),
     /// It has [sent](What::Sent) this request to take over because its disk hung.
     DiskHandover,
+    /// Which message has raised its term, when it [became](What::Became) a follower in that term. A busy node records this too.
+    Raised(RaisedTerm),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -232,6 +234,14 @@ impl Point {
     pub fn campaign_cause(&self) -> Option<CampaignCause> {
         match self.detail.as_deref()? {
             Detail::Campaign(cause) => Some(*cause),
+            _ => None,
+        }
+    }
+
+    /// The message that has raised its node's term here.
+    pub fn raised_term(&self) -> Option<RaisedTerm> {
+        match self.detail.as_deref()? {
+            Detail::Raised(raised) => Some(*raised),
             _ => None,
         }
     }

@@ -46,10 +46,11 @@ impl Results {
     pub fn follow(client: Client, live: Live, player: Player) -> Self {
         let cluster = client.cluster();
         let settings = cluster.page.capabilities.control.then(|| editable(cluster));
-        let rows = RwSignal::<Vec<Row>>::default();
+        let rows = live.rows;
         let saved = Memo::new(move |_| {
             let run = player.run()?;
-            Some(results::Results::of_recording(&run.history).rows().to_vec())
+            let derive = || results::Results::of_recording(&run.history).rows().to_vec();
+            Some(run.rows.clone().unwrap_or_else(derive))
         });
         let me = Self {
             live,
@@ -98,6 +99,9 @@ impl Results {
         });
         Effect::new(move |_| {
             live.recorded.track();
+            // An outage grows while *Keep writing* waits, and ends with a commit. Neither needs a recorded event.
+            live.ledger.track();
+            live.present.track();
             me.has_input.track();
             me.update();
         });

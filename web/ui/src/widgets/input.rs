@@ -59,7 +59,7 @@ pub fn prefers_reduced_motion() -> bool {
     matches_media("(prefers-reduced-motion: reduce)")
 }
 
-fn matches_media(query: &str) -> bool {
+pub fn matches_media(query: &str) -> bool {
     let query = leptos::prelude::window().match_media(query);
     query.ok().flatten().is_some_and(|query| query.matches())
 }

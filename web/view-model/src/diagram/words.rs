@@ -70,7 +70,10 @@ pub fn sentence(point: &Point) -> String {
             Role::Candidate => format!("is a candidate in term {term}"),
             Role::Precandidate => "is looking for votes (pre-vote)".to_owned(),
             _ if vote != 0 => format!("is in term {term} and has voted for node {}", name(vote)),
-            _ => format!("is in term {term}"),
+            _ => match point.raised_term() {
+                Some(raised) => format!("learns of term {term} from node {}", name(raised.from)),
+                None => format!("is in term {term}"),
+            },
         },
         What::Appended { .. } if installs_snapshot(point) => {
             format!("replaces its log with a snapshot, and has everything up to {last}")

@@ -21,26 +21,37 @@ pub enum Difference {
 }
 
 impl Difference {
+    /// What the node did, and how the paper differs.
     pub fn sentence(self, node: u64) -> String {
-        match self {
-            Self::PreVote => format!(
-                "Node {node} only asked whether it could win (pre-vote). In the Raft paper, it would have started a new term."
-            ),
-            Self::StepDown => format!(
-                "Node {node} stepped down by itself. In the Raft paper, it would have stayed until it heard of a later term."
-            ),
-            Self::CheckQuorum => format!(
-                "Node {node} stepped down by itself. The setting “Check quorum” requires that of a leader without a majority, but the Raft paper doesn't."
-            ),
-            Self::Lease => format!(
-                "Node {node} had a leader, so it ignored a request for a vote or pre-vote. Section 6 of the paper adds this rule to figure 2."
-            ),
-            Self::Salvage => format!(
-                "Node {node} read entries from the old leader's disk. In the paper, only messages carry entries."
-            ),
-            Self::Retry => {
-                format!("The client had to send it again, to node {node} (Raft paper, section 8).")
+        let aside = match self {
+            Self::PreVote => "In the Raft paper, it would have started a new term.",
+            Self::StepDown | Self::CheckQuorum => {
+                "In the Raft paper, it would have stayed until it heard of a later term."
             }
+            Self::Lease => "Section 6 of the paper adds this rule to figure 2.",
+            Self::Salvage => "In the paper, only messages carry entries.",
+            Self::Retry => {
+                return format!(
+                    "The client had to send it again, to node {node} (Raft paper, section 8)."
+                );
+            }
+        };
+        format!("{} {aside}", self.fact(node))
+    }
+
+    /// What the node did.
+    pub fn fact(self, node: u64) -> String {
+        match self {
+            Self::PreVote => format!("Node {node} only asked whether it could win (pre-vote)."),
+            Self::StepDown => format!("Node {node} stepped down by itself."),
+            Self::CheckQuorum => format!(
+                "Node {node} stepped down by itself. The setting “Check quorum” requires that of a leader without a majority."
+            ),
+            Self::Lease => {
+                format!("Node {node} had a leader, so it ignored a request for a vote or pre-vote.")
+            }
+            Self::Salvage => format!("Node {node} read entries from the old leader's disk."),
+            Self::Retry => format!("The client had to send it again, to node {node}."),
         }
     }
 }

@@ -9,7 +9,7 @@ use model::experiments::fault::Fault;
 use model::recording::point::Ending;
 
 /// A shorter failover would be shown as "0.000 s". Only a simulation whose time stands still has one.
-const SHORTEST_SHOWN_MS: f64 = 0.5;
+pub const SHORTEST_SHOWN_MS: f64 = 0.5;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Failover {

@@ -30,6 +30,7 @@ pub fn describe_settings(settings: &Settings) -> String {
 pub fn settings_before(row: &Row) -> Option<&Settings> {
     match &row.cause {
         Cause::Settings { before, .. } => Some(before),
+        Cause::Saved(saved) => saved.settings_before.as_ref(),
         _ => row.settings.as_deref(),
     }
 }

@@ -6,6 +6,7 @@ use tabraft::node::facts::CampaignCause;
 use tabraft::node::{Reason, Refused};
 
 use super::Results;
+use super::culprit::{forced, has_steady_majority, last_reign};
 use super::disks::{fault_at, is_disk_handover};
 use super::recorded::{before, is_member};
 use super::reported::Report;
@@ -52,10 +53,14 @@ impl Results {
         let scenes = election::scenes_until(history, won_ms);
         // Statuses alone show neither why nor when a leader was lost.
         let failover = Failover::new(&scenes).filter(|_| !history.infers_points);
+        let forced = failover
+            .as_ref()
+            .and_then(|failover| forced(history, failover));
         let row = failover
             .as_ref()
             .and_then(|failover| self.row_of_loss(failover, history))
             .filter(|row| self.rows[*row].election().is_none())
+            .or_else(|| self.row_of_forced(&forced?, history))
             .unwrap_or_else(|| self.add(won_ms, Cause::Unknown, reports));
         if let Some(CampaignCause::Succession(old)) =
             failover.as_ref().and_then(Failover::campaign_cause)
@@ -78,6 +83,7 @@ impl Results {
             winner,
             term,
             failover,
+            forced,
             deposed: deposed_before(history, won_ms, term),
             is_disk_handover: old.is_some_and(|old| is_disk_handover(history, old.id, point, term)),
             has_hung_disk: old.is_some_and(|old| {
@@ -143,7 +149,11 @@ impl Results {
         let fault = self
             .newest(|row| has(row, Effect::LostLeader { leader: node, term }))
             .filter(|row| is_stranded && !self.rows[*row].cause.is_pause_of(node));
-        let row = match repair.or(fault) {
+        let unreliable = || {
+            let row = self.row_of_unreliable_link(history, node, at_ms);
+            row.filter(|_| is_by_itself && !has_steady_majority(history, node, at_ms))
+        };
+        let row = match repair.or(fault).or_else(unreliable) {
             Some(row) => row,
             None if is_by_itself => self.add(at_ms, Cause::Unknown, reports),
             None => return self.read_deposal(point, (old, new), history),
@@ -244,25 +254,9 @@ impl Cause {
 
 /// The last leader before a victory, if it had stepped down for a term between its own and the winner's.
 fn deposed_before(history: &History, won_ms: f64, term: u64) -> Option<u64> {
-    let mut earlier = history.points.until(won_ms.next_down());
-    let last = earlier.find(|point| point.became(Role::Leader).is_some());
-    let (leader, since_ms) = match last {
-        Some(victory) => (victory.node, victory.at_ms),
-        None => history.samples.iter().rev().find_map(|sample| {
-            (sample.leader != 0 && sample.at_ms < won_ms).then_some((sample.leader, 0.0))
-        })?,
-    };
-    let later = history.points.lanes.after(leader, since_ms.next_down());
-    let mut states = later.take_while(|known| known.at_ms < won_ms && known.ending.is_none());
-    let mut led = None;
-    let new = states.find_map(|known| {
-        let (_, state) = known.state?;
-        if state.role == Role::Leader {
-            led = Some(state.term);
-        }
-        (led.is_some() && state.role != Role::Leader).then_some(state.term)
-    })?;
-    (led? < new && new < term).then_some(leader)
+    let reign = last_reign(history, won_ms)?;
+    let (_, new) = reign.step_down?;
+    (reign.term < new.term && new.term < term).then_some(reign.leader)
 }
 
 /// Whether the winner's cluster had a leader before. Its first election only forms it, also after a restore with new nodes.

@@ -64,6 +64,7 @@ pub(super) fn label(row: &Row) -> String {
         Cause::CounterStopped => plain("writing stopped"),
         Cause::HealedByReload => plain("links healed"),
         Cause::Unknown => consequence(row),
+        Cause::Saved(saved) => saved.text.label.clone(),
     }
 }
 
@@ -76,10 +77,14 @@ fn about(ids: &[u64], what: &str) -> String {
 }
 
 fn links(change: &LinkChange) -> String {
+    if let Some(node) = change.flapping_node {
+        return about(&[node], "flaps");
+    }
     let words = match &change.sides[..] {
         [alone, _] if alone.len() == 1 => return about(alone, "cut off"),
         [_, ..] => "network split",
         [] if change.is_repair() => "links healed",
+        [] if !change.flapping.is_empty() => "links flap",
         [] if change.impaired.is_empty() => "links cut",
         [] => "links faulty",
     };
@@ -103,7 +108,9 @@ fn settings(before: &Settings, after: &Settings) -> String {
 
 /// A row without a cause is named after its first consequence.
 fn consequence(row: &Row) -> String {
+    let elections = row.elections().count();
     match row.effects().next() {
+        _ if elections > 1 => format!("{elections} elections"),
         Some(Effect::Elected(election)) => about(&[election.winner], "elected"),
         Some(Effect::SteppedDown { .. }) => "leader stepped down".to_owned(),
         _ => "snapshot installed".to_owned(),

@@ -96,7 +96,7 @@ impl LinkChange {
         has_changed.then_some(change)
     }
 
-    fn ways(&self) -> impl Iterator<Item = Way> {
+    pub(super) fn ways(&self) -> impl Iterator<Item = Way> {
         let impaired = self
             .flapping
             .iter()

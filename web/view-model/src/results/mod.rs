@@ -7,10 +7,15 @@
 //!
 //! Both can arrive late. So [`Results::update`] takes back everything since the earliest change, and reads both sources again
 //! from there, in the order of time. [`words`] turns a [`Row`] into sentences, and [`markdown`] the whole list into text.
+//!
+//! Elections that repeat share a row, which names their [`culprit`]s and adds up their [`downtime`]. A recording keeps its rows in [`saved`] form.
 
 pub mod conditions;
+mod culprit;
 mod disks;
+pub mod downtime;
 mod election;
+mod election_words;
 mod label;
 pub mod links;
 pub mod markdown;
@@ -18,11 +23,13 @@ pub mod numbers;
 mod recorded;
 mod reported;
 pub mod row;
+pub mod saved;
 pub mod words;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use self::downtime::Downtime;
 use self::numbers::Dropped;
 use self::reported::{Report, Series};
 use self::row::{Cause, Effect, Experiment, Row, RowId, SeriesKind};
@@ -103,7 +110,7 @@ impl Results {
         }
     }
 
-    /// The rows of a saved recording.
+    /// The rows of a recording that doesn't have its own: one from an older build, or another program's trace.
     pub fn of_recording(history: &History) -> Self {
         let mut results = Self {
             since_ms: f64::NEG_INFINITY,
@@ -143,6 +150,9 @@ impl Results {
             Input::Write(write) => self.on_write(write),
             Input::Jumped(settings) => {
                 self.rows.retain(|row| row.at_ms <= at_ms);
+                for row in &mut self.rows {
+                    row.downtime.outages.retain(|outage| outage.to_ms <= at_ms);
+                }
                 self.reports.retain(|report| report.at_ms <= at_ms);
                 self.settings = Some(settings);
                 self.since_ms = self.since_ms.min(at_ms);
@@ -191,6 +201,7 @@ impl Results {
         self.reports = reports;
         self.taken_back.clear();
         self.limit();
+        downtime::update(&mut self.rows, &history.writes);
     }
 
     /// Removes the rows and the consequences from a moment on. Those that [`Self::handle`] has added itself stay.
@@ -221,6 +232,7 @@ impl Results {
             at_ms,
             cause,
             effects: Vec::new(),
+            downtime: Downtime::default(),
             settings: self.settings_at(at_ms, reports),
         };
         self.rows.insert(position, row);

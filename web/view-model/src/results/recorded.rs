@@ -32,7 +32,7 @@ impl Results {
             What::Refused(refused) => self.read_refusal(point, refused, history),
             What::Committed { .. } => self.read_commit(point),
             &What::Event(NodeEvent::SnapshotInstalled { index }) => {
-                self.read_snapshot(point, index, reports);
+                self.read_snapshot(point, index, history, reports);
             }
             _ => {}
         }
@@ -206,7 +206,8 @@ impl Results {
         let Some(change) = LinkChange::new(&before(history, at_ms), &faults[0], &faults[1]) else {
             return;
         };
-        let (cuts, rejoined) = (!change.cut.is_empty(), change.rejoined.clone());
+        let (cuts, mut rejoined) = (!change.cut.is_empty(), change.rejoined.clone());
+        rejoined.extend(change.steadied_node);
         let row = self.add(at_ms, Cause::Links(change), reports);
         if cuts {
             self.add_harm(row, at_ms, history, reports);
@@ -300,7 +301,13 @@ impl Results {
         }
     }
 
-    fn read_snapshot(&mut self, point: &Point, index: u64, reports: &VecDeque<Report>) {
+    fn read_snapshot(
+        &mut self,
+        point: &Point,
+        index: u64,
+        history: &History,
+        reports: &VecDeque<Report>,
+    ) {
         let Point { at_ms, node, .. } = *point;
         // A snapshot raises the commit index to its own. So a node that had caught up below that has fallen behind again.
         let is_part_of_return = |row: &usize| {
@@ -309,6 +316,7 @@ impl Results {
         };
         let row = self.row_of_return(node).map(|(row, _)| row);
         let row = row.filter(is_part_of_return);
+        let row = row.or_else(|| self.row_of_unreliable_link(history, node, at_ms));
         let row = row.unwrap_or_else(|| self.add(at_ms, Cause::Unknown, reports));
         self.add_effect(row, at_ms, Effect::Installed { node, index });
     }

@@ -3,16 +3,18 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use super::disks::blocking_disks;
 use super::row::{Cause, Down, Effect, Experiment, Members, SeriesKind};
 use super::words::changed_settings;
 use super::{LATE_INPUT_MS, ONE_CAUSE_MS, REPORTS_MAX, Results, SERIES_MAX};
 use crate::history::History;
+use crate::replay::outage::leader_at;
 use crate::settings::labels::idle_heartbeat_ms;
 use crate::write_result::UnansweredWrite;
-use model::DiskFault;
 use model::recording::event::Occurrence;
 use model::recording::point::{Ending, NodeEvent, What};
 use model::settings::Settings;
+use model::{DiskFault, DiskFaultKind};
 
 #[derive(Debug)]
 pub(super) struct Report {
@@ -253,6 +255,17 @@ impl Results {
             }) if self.is_in_series(at_ms) => {}
             Reported::Cause(Cause::Settings { before, after, .. })
                 if changed_settings(before, after).is_empty() => {}
+            Reported::Cause(cause @ Cause::Disk { node, fault })
+                if fault.kind() == Some(DiskFaultKind::Hung) =>
+            {
+                let row = self.add(at_ms, cause.clone(), reports);
+                let blocking = blocking_disks(history, reports, at_ms);
+                if let Some(hung) = blocking.filter(|hung| hung.contains(node)) {
+                    self.add_effect(row, at_ms, Effect::TooFewDisks { hung });
+                } else if leader_at(history, at_ms) == Some(*node) {
+                    self.add_effect(row, at_ms, Effect::LeaderHangs);
+                }
+            }
             Reported::Cause(cause) => _ = self.add(at_ms, cause.clone(), reports),
             // This must not change the row of an earlier end.
             Reported::Down(node, _) if !was_running(history, *node, at_ms) => {}

@@ -3,9 +3,11 @@
 use std::mem::discriminant;
 use std::sync::Arc;
 
-use tabraft::node::facts::Recovery;
+use tabraft::node::facts::{RaisedTerm, Recovery};
 
+use super::downtime::Downtime;
 use super::links::LinkChange;
+use super::saved::SavedText;
 use super::words::changed_settings;
 use crate::history::History;
 use crate::paper::differences::Difference;
@@ -37,6 +39,7 @@ pub struct Row {
     pub cause: Cause,
     /// The consequences, each with its time, oldest first.
     pub effects: Vec<(f64, Effect)>,
+    pub downtime: Downtime,
     /// The settings that were in force just after the cause, if they are known.
     pub settings: Option<Arc<Settings>>,
 }
@@ -110,6 +113,8 @@ pub enum Cause {
     HealedByReload,
     /// The recording doesn't link the row's first consequence to a cause in the list.
     Unknown,
+    /// The row is from a saved recording, which has its sentences.
+    Saved(Arc<SavedText>),
 }
 
 /// How nodes have gone down.
@@ -167,6 +172,8 @@ pub enum Effect {
     TooFewDisks {
         hung: Vec<u64>,
     },
+    /// The disk that was made to hang was the leader's.
+    LeaderHangs,
     /// Because of the repair, a running node reached a majority again.
     MajorityBack,
     Elected(Election),
@@ -232,10 +239,38 @@ pub struct Election {
     pub deposed: Option<u64>,
     /// Whether the old leader has recorded that it passed on the lead because its disk hung.
     pub is_disk_handover: bool,
+    /// How an election timeout has ended the old leader's term. `None` if it ended otherwise, or the recording doesn't say.
+    pub forced: Option<Forced>,
     /// Whether the old leader passed on the lead while its disk was hanging.
     pub has_hung_disk: bool,
     /// The settings in force, unless they are unknown or the timing has changed during the failover.
     pub settings: Option<Arc<Settings>>,
+}
+
+/// How a running leader has lost its role to another node's election timeout.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Forced {
+    /// The old leader.
+    pub leader: u64,
+    /// The node whose election timeout ran out, and when it became a candidate.
+    pub by: u64,
+    pub campaign_ms: f64,
+    /// Whether it had asked the others before it began its term.
+    pub has_pre_vote: bool,
+    /// When the old leader stepped down for that candidate's term, and the message that told it. `None` if the candidate
+    /// won without that.
+    pub deposal: Option<(f64, RaisedTerm)>,
+}
+
+impl Election {
+    /// Since when no leader could commit, if that is recorded.
+    pub fn lost_ms(&self) -> Option<f64> {
+        let deposed_ms = || Some(self.forced?.deposal?.0);
+        self.failover
+            .as_ref()
+            .and_then(Failover::lost_ms)
+            .or_else(deposed_ms)
+    }
 }
 
 impl Row {
@@ -243,19 +278,38 @@ impl Row {
         self.effects.iter().map(|(_, effect)| effect)
     }
 
+    /// Its elections, each with the time of the victory, oldest first.
+    pub fn elections(&self) -> impl DoubleEndedIterator<Item = (f64, &Election)> {
+        self.effects
+            .iter()
+            .filter_map(|(at_ms, effect)| match effect {
+                Effect::Elected(election) => Some((*at_ms, election)),
+                _ => None,
+            })
+    }
+
+    /// Its last election.
     pub fn election(&self) -> Option<&Election> {
-        self.effects().find_map(|effect| match effect {
-            Effect::Elected(election) => Some(election),
-            _ => None,
-        })
+        Some(self.elections().next_back()?.1)
+    }
+
+    /// Whether it has an election. Of a saved row, that is only known if the election can be replayed.
+    pub fn has_election(&self) -> bool {
+        match &self.cause {
+            Cause::Saved(saved) => saved.replay_ms.is_some(),
+            _ => self.election().is_some(),
+        }
     }
 
     pub fn failover(&self) -> Option<&Failover> {
         self.election()?.failover.as_ref()
     }
 
-    /// When its election was won, if the recording still has all events for the replay.
+    /// When its last election was won, if the recording still has all events for the replay.
     pub fn replayable_ms(&self, history: &History) -> Option<f64> {
+        if let Cause::Saved(saved) = &self.cause {
+            return saved.replay_ms;
+        }
         let failover = self.failover()?;
         (history.points.dropped_ms() < failover.began_ms).then_some(failover.won_ms)
     }

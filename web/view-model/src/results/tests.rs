@@ -1,5 +1,7 @@
 //! Scenarios for the list. `tests/oracle` checks it against simulated clusters.
 
+mod outages;
+
 use std::sync::Arc;
 
 use tabraft::node::facts::CampaignCause;
@@ -129,10 +131,10 @@ fn two_failovers_stay_side_by_side_with_the_setting_between_them() {
     assert_eq!(
         tab.rows(),
         [
-            "Node 1, the leader, crashed. 0.05 s until node 2 took over. Node 2 took over by instant failover.",
+            "Node 1, the leader, crashed. 0.05 s until node 2 won. Node 2 took over by instant failover.",
             "Node 1 restarted.",
             "“Instant failover” was switched off.",
-            "Node 2, the leader, crashed. 0.62 s until node 2 led again. Node 2 led again after an election timeout.",
+            "Node 2, the leader, crashed. 0.62 s until node 2 won. Node 2 led again after an election timeout.",
             "Node 2 restarted.",
         ]
     );
@@ -165,7 +167,7 @@ fn a_leader_that_steps_down_stays_in_the_row_of_its_own_fault() {
     assert_eq!(
         tab.rows(),
         [
-            "Node 1, the leader, was cut off. 0.58 s until node 2 took over. Node 2 took over after an election timeout.",
+            "Node 1, the leader, was cut off. 0.58 s until node 2 won. Node 2 took over after an election timeout.",
             "Node 1 was reconnected.",
             "“Check quorum” was switched off.",
             "Node 2, the leader, was cut off. That cost node 2 its majority.",
@@ -258,7 +260,7 @@ fn the_crash_of_a_leader_that_is_cut_off_starts_the_failover() {
     assert_eq!(
         tab.rows(),
         [
-            "Node 1, the leader, was cut off. 0.34 s until node 2 took over. Node 2 took over by instant failover.",
+            "Node 1, the leader, was cut off. 0.34 s until node 2 won. Node 2 took over by instant failover.",
             "Node 1, the leader, crashed. That started an instant failover, which node 2 won.",
         ]
     );
@@ -333,7 +335,7 @@ fn a_row_keeps_its_id_when_its_cause_becomes_known_later() {
     assert_eq!(tab.rows().len(), 2);
     tab.occur(1, Occurrence::Revived);
     assert!(tab.rows()[0].starts_with("Node 1, the leader, crashed with its tab. 0.05 s"));
-    assert!(tab.open(0).ends_with("Node 1 restarted automatically."));
+    assert!(tab.open(0).contains("Node 1 restarted automatically."));
     assert_eq!(
         Vec::from_iter(tab.results.rows().iter().map(|row| row.id)),
         [id]

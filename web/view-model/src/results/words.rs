@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use tabraft::node::facts::{CampaignCause, Recovery};
+use serde::{Deserialize, Serialize};
+use tabraft::node::facts::Recovery;
 
-use super::row::{Cause, Down, Effect, Election, Experiment, Members, Row, SeriesKind};
-use crate::paper::differences::Difference;
-use crate::replay::failover::Failover;
+use super::row::{Cause, Down, Effect, Experiment, Members, Row, SeriesKind};
 use crate::settings::{self, Unit, form, labels};
 use crate::text::figures::{ago, count, grouped};
 use crate::text::node_names::{name, nodes, subject, with_verb};
@@ -21,7 +20,7 @@ use model::{DiskFault, DiskFaultKind, Stored, label};
 const MOVING: &str = "was told to move to another tab";
 
 /// Decides the colour of a row's number.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Kind {
     Down,
     Pause,
@@ -55,7 +54,8 @@ impl Kind {
     }
 }
 
-#[derive(Clone, Debug, PartialEq)]
+/// Saved recordings contain it, so a change of its fields changes their format.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RowText {
     pub kind: Kind,
     /// Two or three words for its mark in the timeline, such as "node 3 crashed". They never have the visitor's own text.
@@ -68,14 +68,16 @@ pub struct RowText {
     pub brief: Option<String>,
     /// All sentences of an open row.
     pub details: Vec<String>,
-    /// What went beyond the paper's figure 2, each with its node.
-    pub differences: Vec<(Difference, u64)>,
+    /// The sentences about what went beyond the paper's figure 2. They name the paper only under the preset *The paper*.
+    pub differences: Vec<String>,
 }
 
-/// What people compare between rows: a failover time, or the outcome of a write.
-#[derive(Clone, Debug, PartialEq)]
+/// What people compare between rows: a downtime, the time until a victory, or the outcome of a write.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Figure {
     pub value: String,
+    /// What it measures, in one or two words for a closed row. May be empty.
+    pub measure: String,
     /// The words that follow it in an open row. May be empty.
     pub caption: String,
     pub tone: Tone,
@@ -84,13 +86,16 @@ pub struct Figure {
 impl RowText {
     pub fn new(row: &Row) -> Self {
         let mut text = Self::of_cause(row);
+        if matches!(row.cause, Cause::Saved(_)) {
+            return text;
+        }
         // An election says more than the state of the majority before it.
-        let mut effects = Vec::from_iter(row.effects());
-        effects.sort_by_key(|effect| !matches!(effect, Effect::Elected(_)));
-        for effect in effects {
+        text.add_elections(row);
+        for effect in row.effects() {
             text.add_effect(effect, row);
         }
         text.add_recoveries(row);
+        text.add_downtime(row);
         text.title.push('.');
         text.label = super::label::label(row);
         text
@@ -111,15 +116,12 @@ impl RowText {
     /// What an open row says below its title, as one text.
     pub fn all(&self) -> String {
         let figure = self.figure.iter().map(Figure::sentence);
-        let differences = self.differences.iter().map(|(it, node)| it.sentence(*node));
-        let sentences = figure
-            .chain(self.details.iter().cloned())
-            .chain(differences);
+        let sentences = figure.chain(self.details.iter().chain(&self.differences).cloned());
         Vec::from_iter(sentences).join(" ")
     }
 
     /// `title` has no full stop, because a consequence may continue it.
-    fn titled(kind: Kind, title: impl Into<String>) -> Self {
+    pub(super) fn titled(kind: Kind, title: impl Into<String>) -> Self {
         Self {
             kind,
             label: String::new(),
@@ -142,7 +144,7 @@ impl RowText {
     }
 
     /// Adds a sentence. The first of these is also shown while the row is closed.
-    fn say(&mut self, sentence: String) {
+    pub(super) fn say(&mut self, sentence: String) {
         self.brief.get_or_insert_with(|| sentence.clone());
         self.details.push(sentence);
     }
@@ -242,6 +244,7 @@ impl RowText {
                     subject: Some(write.label.clone()),
                     figure: Some(Figure {
                         value: words.verdict.to_owned(),
+                        measure: String::new(),
                         caption: String::new(),
                         tone: words.tone,
                     }),
@@ -253,6 +256,7 @@ impl RowText {
             Cause::CounterStopped => Self::like_event(Kind::Setting, &Occurrence::CounterStopped),
             Cause::HealedByReload => Self::like_event(Kind::Repair, &Occurrence::HealedByReload),
             Cause::Unknown => Self::titled(Kind::Note, ""),
+            Cause::Saved(saved) => saved.text.clone(),
         }
     }
 
@@ -260,7 +264,6 @@ impl RowText {
         let has = |wanted: &Effect| row.effects().any(|effect| effect == wanted);
         let has_election = row.election().is_some();
         match effect {
-            Effect::Elected(election) => self.add_election(election),
             Effect::KeptMajority { leader } if !has_election && row.cause.is_fault() => {
                 self.say(format!(
                     "Node {}, the leader, kept its majority.",
@@ -275,7 +278,7 @@ impl RowText {
             {
                 self.say(format!("That cost node {} its majority.", name(*leader)));
             }
-            &Effect::Deposed { leader, by } => self.say(format!(
+            &Effect::Deposed { leader, by } if !has_election => self.say(format!(
                 "Node {} came back with a later term, so node {}, the leader, stepped down.",
                 name(by),
                 name(leader)
@@ -294,6 +297,12 @@ impl RowText {
                     nodes(hung)
                 ),
             }),
+            Effect::LeaderHangs => {
+                self.say(
+                    "It was the leader, which can't acknowledge writes without its disk."
+                        .to_owned(),
+                );
+            }
             Effect::MajorityBack => self.say("That brought a majority back.".to_owned()),
             &Effect::SteppedDown { node, .. } if self.title.is_empty() => {
                 self.title = format!("Node {} stepped down as leader", name(node));
@@ -306,11 +315,17 @@ impl RowText {
                 name(node)
             )),
             &Effect::Installed { node, index } => {
-                let installed = format!(
-                    "Node {} installed the leader's snapshot at index {}",
-                    name(node),
-                    grouped(index)
-                );
+                let indexes = Vec::from_iter(row.effects().filter_map(|effect| match *effect {
+                    Effect::Installed { node: id, index } if id == node => Some(index),
+                    _ => None,
+                }));
+                let when = match indexes[..] {
+                    [_] => format!("at index {}", grouped(index)),
+                    [first, ..] if first == index => format!("{} times", indexes.len()),
+                    _ => return,
+                };
+                let installed =
+                    format!("Node {} installed the leader's snapshot {when}", name(node));
                 if self.title.is_empty() {
                     self.title = installed;
                 } else {
@@ -323,7 +338,17 @@ impl RowText {
                 "Node {} is no longer paused, because a move restarts a node.",
                 name(*node)
             )),
-            Effect::Differs(difference, node) => self.differences.push((*difference, *node)),
+            Effect::Differs(difference, node) => {
+                let is_paper = row
+                    .settings
+                    .as_ref()
+                    .is_some_and(|settings| settings.is_paper);
+                self.differences.push(if is_paper {
+                    difference.sentence(*node)
+                } else {
+                    difference.fact(*node)
+                });
+            }
             _ => {}
         }
     }
@@ -370,106 +395,6 @@ impl RowText {
             _ => self.say(format!("{} caught up.", subject(&caught_up))),
         }
     }
-
-    fn add_election(&mut self, election: &Election) {
-        let (winner, term) = (name(election.winner), election.term);
-        let won = format!("Node {winner} won term {term}");
-        let is_own_row = self.title.is_empty();
-        if is_own_row {
-            self.kind = Kind::Election;
-            self.title.clone_from(&won);
-        }
-        let Some(failover) = &election.failover else {
-            return self
-                .details
-                .push("The recording doesn't say why.".to_owned());
-        };
-        if let Some(loss) = failover.loss().filter(|_| is_own_row) {
-            self.title = loss;
-        }
-        let outcome = match election.deposed {
-            Some(old) if old == election.winner => "led again",
-            _ => failover.outcome(),
-        };
-        let took_over = format!("Node {winner} {outcome}");
-        self.figure = failover.shown_time().map(|time| Figure {
-            // Beside a follower's fault, a bare time would read as the length of that fault.
-            value: if failover.lacked_majority() {
-                format!("{time} downtime")
-            } else {
-                time
-            },
-            caption: format!("until node {winner} {outcome}"),
-            tone: Tone::Neutral,
-        });
-        let (brief, detail) = match failover.campaign_cause() {
-            _ if failover.lacked_majority() => (
-                format!("Writes stopped until a majority was back and node {winner} {outcome}."),
-                format!(
-                    "No write could be committed until a majority was back. Then node {winner} won term {term}."
-                ),
-            ),
-            Some(CampaignCause::Timeout) => (
-                format!("{took_over} after an election timeout."),
-                format!("Node {winner}'s election timeout ran out, and it won term {term}."),
-            ),
-            Some(CampaignCause::Succession(_)) => (
-                format!("{took_over} by instant failover."),
-                format!(
-                    "Node {winner} was told at once that the leader was gone (instant failover), and won term {term}. Ordinary servers wait for a timeout."
-                ),
-            ),
-            Some(CampaignCause::Host) => (
-                format!("{took_over} without an election timeout."),
-                format!("Node {winner} was told to start an election, and won term {term}."),
-            ),
-            Some(CampaignCause::Transfer(old)) if election.is_disk_handover => (
-                format!(
-                    "Node {} passed the lead to node {winner}, because its disk was stuck.",
-                    name(old)
-                ),
-                format!(
-                    "Node {} had waited four election timeouts for a disk write. So it asked node {winner} to take over (“Handover on a slow disk” in Settings), and node {winner} won term {term}.",
-                    name(old)
-                ),
-            ),
-            Some(CampaignCause::Transfer(old)) => (
-                format!("Node {} passed the lead to node {winner}.", name(old)),
-                format!(
-                    "Node {} asked node {winner} to start an election at once, and node {winner} won term {term}.",
-                    name(old)
-                ),
-            ),
-            None => (format!("{won}."), format!("{won}.")),
-        };
-        // A row without a cause begins with the first thing that is known.
-        let deposal = election.deposed.filter(|_| is_own_row).map(|old| {
-            format!(
-                "Node {} had stepped down, because it heard of a later term that nobody won.",
-                name(old)
-            )
-        });
-        deposal.into_iter().for_each(|sentence| self.say(sentence));
-        if is_own_row && failover.transferred_by().is_some() {
-            brief.trim_end_matches('.').clone_into(&mut self.title);
-        } else {
-            self.brief.get_or_insert(brief);
-        }
-        self.details.push(detail);
-        if let Some(old) = failover
-            .transferred_by()
-            .filter(|_| election.has_hung_disk && !election.is_disk_handover)
-        {
-            // No cause of this transfer is recorded, so this doesn't claim that the disk caused it.
-            let old = name(old);
-            self.details.push(format!(
-                "Node {old}'s disk was hanging, so node {old} couldn't acknowledge writes."
-            ));
-        }
-        let settings = election.settings.as_deref();
-        self.details
-            .extend(settings.and_then(|settings| early_timeout(failover, settings)));
-    }
 }
 
 impl Figure {
@@ -505,23 +430,6 @@ pub fn age(ms: f64) -> String {
     } else {
         format!("{} ago", ago(ms))
     }
-}
-
-/// Explains a failover that waited for an election timeout, and yet took less time than that.
-fn early_timeout(failover: &Failover, settings: &Settings) -> Option<String> {
-    let timeout_ms = settings.timeout_ms();
-    let is_early = failover.campaign_cause() == Some(CampaignCause::Timeout)
-        && failover.shown_time().is_some()
-        && failover.duration_ms()? < timeout_ms as f64;
-    let idle = labels::idle_heartbeat_ms(settings).map_or(String::new(), |ms| {
-        format!(", and an idle leader sends one only every {ms} ms")
-    });
-    is_early.then(|| {
-        format!(
-            "The timeout is at least {} ms, but it began at the last heartbeat{idle}.",
-            grouped(timeout_ms)
-        )
-    })
 }
 
 /// "Node 1", or "Node 1, the leader,".

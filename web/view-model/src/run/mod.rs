@@ -1,7 +1,8 @@
 //! Saves what a page has seen as a file, to look at it again later.
 //!
 //! The file is a frame of kind 5 that contains an [`Image`], the points, the known commands,
-//! the place of each status in the record, the previews, and each status's disk fault, in postcard's encoding. Statuses and
+//! the place of each status in the record, the previews, each status's disk fault, this tab's writes, and the rows of
+//! *What happened*, in postcard's encoding. Statuses and
 //! sets of faulty links that several samples share are saved once, and samples refer to them by
 //! index. The types of [`model`] in it are part of the format. If you change one of them,
 //! raise the version of the kind in `src/frame.rs` (a test here reminds you), and keep the old type
@@ -41,7 +42,10 @@ use crate::history::marks::{MARKS_MAX, Mark, Marks};
 use crate::history::points::{POINTS_MAX, Points};
 use crate::history::previews::{PREVIEWS_MAX, Previews};
 use crate::history::rates::{RATES_MAX, Rate, Rates};
+use crate::history::writes::WriteSeries;
 use crate::history::{History, SAMPLES_MAX, Sample};
+use crate::results::row::Row;
+use crate::results::saved::SavedList;
 use model::recording::command::CommandAt;
 use model::recording::point::{Point, What};
 use model::recording::preview::Preview;
@@ -61,6 +65,8 @@ pub struct Run {
     pub history: History,
     /// Oldest first.
     pub events: Vec<Arc<Event>>,
+    /// The list *What happened* as it was saved, oldest first. `None` for older files and for other programs' runs.
+    pub rows: Option<Vec<Row>>,
     /// What the checks say, if it is the run of another program.
     pub verdict: Option<Verdict>,
 }
@@ -113,6 +119,7 @@ struct SampleImage {
 pub fn encode<'a>(
     about: About,
     history: &History,
+    rows: &[Row],
     events: impl Iterator<Item = &'a Event>,
 ) -> Vec<u8> {
     let mut nodes = Vec::new();
@@ -167,6 +174,9 @@ pub fn encode<'a>(
             places,
             Vec::from_iter(history.previews.iter()),
             disk_faults,
+            // A clock that was set back by decades must not make the file unreadable.
+            Some(&history.writes).filter(|writes| writes.is_sound(is_moment)),
+            SavedList::new(rows, history, is_moment),
         ),
     )
 }
@@ -205,6 +215,7 @@ impl Run {
     pub fn decode(bytes: &[u8]) -> Result<Self, FrameError> {
         let mut previews = Vec::<Arc<Preview>>::new();
         let mut disk_faults = Vec::<DiskFault>::new();
+        let (mut writes, mut list) = (None::<WriteSeries>, None::<SavedList>);
         let alone = |image| (image, Vec::new(), Vec::new(), Vec::new());
         let (mut image, points, commands, places): Payload = match bytes.get(VERSION_OFFSET) {
             Some(&VERSION_3) => {
@@ -247,8 +258,9 @@ impl Run {
                 upgrade(payload)
             }
             _ => {
-                let payload;
-                (payload, previews, disk_faults) = frame::decode(Kind::Run, bytes)?;
+                let (payload, rows);
+                (payload, previews, disk_faults, writes, rows) = frame::decode(Kind::Run, bytes)?;
+                list = Some(rows);
                 payload
             }
         };
@@ -261,12 +273,19 @@ impl Run {
         let is_sound = points.len() <= POINTS_MAX
             && commands.len() <= COMMANDS_MAX
             && previews.len() <= PREVIEWS_MAX
+            && writes
+                .as_ref()
+                .is_none_or(|writes| writes.is_sound(is_moment))
             && points.iter().all(is_point)
             && commands.iter().all(is_command);
         let mut run = image
             .run()
             .filter(|_| is_sound)
             .ok_or(FrameError::Contents)?;
+        run.history.writes = writes.unwrap_or_default();
+        if let Some(list) = list {
+            run.rows = Some(list.into_rows(is_moment).ok_or(FrameError::Contents)?);
+        }
         if points.is_empty() {
             run.history.infer_points();
         }
@@ -353,11 +372,12 @@ impl Image {
                 previews: Previews::default(),
                 samples: samples.collect::<Option<_>>()?,
                 rates: Rates(self.rates.into()),
-                writes: Default::default(),
+                writes: WriteSeries::default(),
                 marks: Marks(self.marks.into()),
                 readings: self.readings.readings()?,
             },
             events: self.events.into_iter().zip(1..).map(numbered).collect(),
+            rows: None,
             verdict: None,
         })
     }

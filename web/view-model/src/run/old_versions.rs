@@ -15,7 +15,8 @@ pub const VERSION_5: u8 = 5;
 pub const VERSION_6: u8 = 6;
 /// Up to version 7, only the list of events shows injected disk faults.
 pub const VERSION_7: u8 = 7;
-/// Up to version 8, [links don't flap](super::old_links).
+/// Up to version 8, [links don't flap](super::old_links), and nodes don't say which message raised their term. The timeline
+/// has no writes, and the list has only the rows that follow from the points.
 pub const VERSION_8: u8 = 8;
 
 /// Version 3 has no error code. The string is the node's tab: postcard writes fields one after another, however they are nested.

@@ -51,6 +51,7 @@ pub fn encode<'a>(history: &History, events: impl Iterator<Item = &'a Event>) ->
     super::encode(
         About::default(),
         &recent,
+        &[],
         events.filter(|event| event.at_ms > from_ms),
     )
 }

@@ -8,13 +8,19 @@ use crate::history::pace::Tally;
 use crate::history::readings::tests::rows;
 use crate::history::readings::{ROWS_MAX, Source, Then};
 use crate::history::tests::led;
+use crate::history::writes::tests::series;
 use crate::keys::past_remark::words;
 use crate::replay::tests::Script;
+use crate::results::conditions::settings_before;
+use crate::results::words::RowText;
+use crate::results::{Input, Results};
 use crate::text::time::seconds;
 use crate::time_bar::axis::{Span, Zoom};
 use crate::time_bar::picture::{self, Picture};
 use model::LinkFault;
 use model::recording::command::Command;
+use model::recording::event::Occurrence;
+use model::settings::Settings;
 
 fn about() -> About {
     About {
@@ -88,10 +94,45 @@ fn with_points() -> History {
     history
 }
 
+/// The writes, and the rows of a changed setting and of a disk fault.
+fn with_list() -> (History, Results) {
+    let mut history = with_points();
+    history.writes = series([(1_500.0, 5.0, true), (2_500.0, 400.0, true)]);
+    let mut results = Results::new(Some(Arc::default()));
+    let settings = Arc::new(Settings {
+        pre_vote: Some(false),
+        ..Settings::default()
+    });
+    let slow = Arc::new(Occurrence::Disk(DiskFault::delay(40.0)));
+    let experiment = None;
+    results.handle(1_000.0, Input::Joined, &history);
+    results.handle(
+        1_100.0,
+        Input::Settings {
+            settings,
+            experiment,
+        },
+        &history,
+    );
+    results.handle(1_200.0, Input::Occurred(2, slow), &history);
+    results.update(&history, None);
+    (history, results)
+}
+
+type Contents = (
+    Payload,
+    Vec<Preview>,
+    Vec<DiskFault>,
+    Option<WriteSeries>,
+    SavedList,
+);
+
 fn saved() -> Vec<u8> {
+    let (history, results) = with_list();
     encode(
         about(),
-        &with_points(),
+        &history,
+        results.rows(),
         [event(2_500.0, "Node 1 was crashed.")].iter(),
     )
 }
@@ -141,6 +182,18 @@ fn what_was_saved_is_what_is_opened() {
         [Arc::new(event(2_500.0, "Node 1 was crashed."))]
     );
     assert_eq!(run.span_ms(), (1_000.0, 4_000.0));
+    let (written, results) = with_list();
+    let writes = |history: &History| {
+        let outages = Vec::from_iter(history.writes.outages(0.0, 9_000.0));
+        (history.writes.acknowledged(0.0, 9_000.0).to_vec(), outages)
+    };
+    assert_eq!(writes(&run.history), writes(&written));
+    let shown = |rows: &[Row]| {
+        let parts = |row: &Row| (RowText::new(row), settings_before(row).cloned());
+        Vec::from_iter(rows.iter().map(parts))
+    };
+    assert_eq!(results.rows().len(), 2);
+    assert_eq!(run.rows.as_deref().map(shown), Some(shown(results.rows())));
     assert_eq!(run.history.points.iter().len(), 14);
     assert_eq!(run.history.commands.list(), [(5, 2, Command::AddVoter(4))]);
     for at in [1_000.0, 1_500.0, 2_000.0] {
@@ -168,9 +221,9 @@ fn what_samples_share_is_there_once() {
         status.nodes[0].commit = i;
         history.record(1_000.0 * i as f64, &status, &[]);
     }
-    let bytes = encode(about(), &history, [].iter()).len();
-    let ((image, ..), ..): (Payload, Vec<Preview>, Vec<DiskFault>) =
-        frame::decode(Kind::Run, &encode(about(), &history, [].iter())).expect("one");
+    let bytes = encode(about(), &history, &[], [].iter()).len();
+    let ((image, ..), ..): Contents =
+        frame::decode(Kind::Run, &encode(about(), &history, &[], [].iter())).expect("one");
     assert_eq!((image.links.len(), image.samples.len()), (1, 1_000));
     assert_eq!(image.nodes.len(), 1_000 + led(1, 2).nodes.len() - 1);
     assert!(bytes < 200_000, "{bytes} bytes");
@@ -196,7 +249,7 @@ fn whatever_is_kept_can_be_opened() {
         event(1.0, &"x".repeat(2 * TEXT_MAX)),
         event(2.0, "so"),
     ];
-    let run = Run::decode(&encode(about(), &history, events.iter())).expect("a run");
+    let run = Run::decode(&encode(about(), &history, &[], events.iter())).expect("a run");
     assert_eq!(run.events, [Arc::new(event(2.0, "so"))]);
 }
 
@@ -206,16 +259,27 @@ fn refused(change: impl FnOnce(&mut Image)) -> bool {
 }
 
 fn refused_payload(change: impl FnOnce(&mut Payload)) -> bool {
-    let mut payload: (Payload, Vec<Preview>, Vec<DiskFault>) =
-        frame::decode(Kind::Run, &saved()).expect("an image");
-    change(&mut payload.0);
-    let bytes = frame::encode(Kind::Run, &payload);
+    refused_contents(|(payload, ..)| change(payload))
+}
+
+fn refused_contents(change: impl FnOnce(&mut Contents)) -> bool {
+    let mut contents: Contents = frame::decode(Kind::Run, &saved()).expect("an image");
+    change(&mut contents);
+    let bytes = frame::encode(Kind::Run, &contents);
     Run::decode(&bytes).err() == Some(FrameError::Contents)
 }
 
 #[test]
 fn what_cannot_be_a_run_is_refused() {
     assert!(!refused(|_| {}));
+    assert!(refused_contents(
+        |(.., writes, _)| *writes = Some(series([(-9.0, 5.0, true)]))
+    ));
+    assert!(refused_contents(|(.., list)| {
+        let (history, results) = with_list();
+        let newest_first = Vec::from_iter(results.rows().iter().rev().cloned());
+        *list = SavedList::new(&newest_first, &history, is_moment);
+    }));
     assert!(refused_payload(
         |(_, points, ..)| points[0].turn.stamp = Stamp::MAX
     ));
@@ -282,10 +346,13 @@ fn damage_is_refused_and_nothing_panics() {
 /// too.
 #[test]
 fn the_format_is_that_of_its_version() {
-    let bytes = saved();
+    // The rows' wording may change within a version. `results::saved` has this test for their types.
+    let mut contents: Contents = frame::decode(Kind::Run, &saved()).expect("an image");
+    contents.4 = SavedList::default();
+    let bytes = frame::encode(Kind::Run, &contents);
     assert_eq!(Kind::Run.version(), 9);
     let checksum = u32::from_le_bytes([bytes[12], bytes[13], bytes[14], bytes[15]]);
-    assert_eq!((bytes.len(), checksum), (1_030, 2_206_350_507));
+    assert_eq!((bytes.len(), checksum), (1_119, 1_043_624_837));
 }
 
 /// The same history, saved by builds that wrote versions 3 and 4.
@@ -362,7 +429,7 @@ fn a_run_of_version_6_keeps_its_points_and_gets_typed_facts() {
             .any(|message| message.operation.is_some())
     );
     assert!(!points().any(|point| matches!(point.what, What::Note(_))));
-    let again = Run::decode(&encode(about(), &run.history, [].iter())).expect("a run");
+    let again = Run::decode(&encode(about(), &run.history, &[], [].iter())).expect("a run");
     assert!(points().eq(again.history.points.iter()));
     draw(&run);
 }

@@ -10,18 +10,18 @@ use model::recording::preview::Preview;
 use model::recording::turn::{Cause, Turn};
 use model::worker::host::recorder::{Recorder, is_for};
 use model::worker::report::status_of;
-use model::{FaultyLink, NodeStatus, State};
-use tabraft::node::Event;
+use model::{FaultyLink, NodeStatus, State, WriteEvent};
+use tabraft::node::{Event, Rules};
 use tabraft::sim::World;
 use tabraft::sim::agenda::{EventId, Happening};
 use tabraft::sim::campaign::{Director, Scenario};
 use tabraft::sim::host::State as HostState;
 use tabraft::sim::nemesis::{Strike, Timed, Who};
-use tabraft::wire::{Address, Answer, Body, Envelope};
+use tabraft::wire::{Address, Answer, Ask, Body, Envelope};
 use view_model::run::recent;
 
 use crate::page::{Page, Report};
-use crate::truth::{Fact, Truth};
+use crate::truth::{Fact, Truth, Write};
 
 pub const ORIGIN_MS: f64 = 1.8e12;
 /// In this seed, the leader's disk hangs until it hands over. Random faults hardly ever last that long.
@@ -63,6 +63,9 @@ pub struct Cluster {
     departures: BTreeMap<EventId, Vec<Cause>>,
     next_event: EventId,
     reported_ms: u64,
+    /// How many of the clients' requests were looked at, and the positions of the writes that have no answer.
+    seen_requests: usize,
+    open_writes: Vec<usize>,
 }
 
 impl Cluster {
@@ -87,11 +90,18 @@ impl Cluster {
         }
 
         let skew_max_ms = [0.0, 3.0, 200.0, 5_000.0][rng.usize(..4)];
+        let rules = if is_paper {
+            Rules::PAPER
+        } else {
+            Rules::PRODUCTION
+        };
+        Self::of(scenario, rules, rng, skew_max_ms)
+    }
+
+    pub fn of(scenario: Scenario, rules: Rules, mut rng: Rng, skew_max_ms: f64) -> Self {
         let founders = scenario.tabs.len() as u64;
         let mut world = World::new(scenario.settings);
-        if is_paper {
-            world.set_rules(tabraft::node::Rules::PAPER);
-        }
+        world.set_rules(rules);
         world.sent = Some(Vec::new());
         let mut cluster = Self {
             truth: Truth::default(),
@@ -110,6 +120,8 @@ impl Cluster {
             departures: BTreeMap::new(),
             next_event: 0,
             reported_ms: 0,
+            seen_requests: 0,
+            open_writes: Vec::new(),
         };
         cluster.record(None, None);
         cluster
@@ -148,6 +160,7 @@ impl Cluster {
             }
         }
         let now_ms = self.world.agenda.now();
+        self.record_writes(now_ms);
         if now_ms >= self.reported_ms + REPORT_EVERY_MS {
             self.report_all();
             let [first, second] = &mut self.pages;
@@ -196,6 +209,10 @@ impl Cluster {
                         self.truth
                             .arrived
                             .extend(messages.iter().map(|message| (message.clone(), last)));
+                    }
+                    (_, Body::Snapshot { message, .. }) => {
+                        let last = self.truth.facts[node].len() - 1;
+                        self.truth.arrived.push(((**message).clone(), last));
                     }
                     (Address::Client(client), Body::Requests(requests)) => {
                         for request in requests {
@@ -421,6 +438,43 @@ impl Cluster {
             );
         }
         now.is_some()
+    }
+
+    /// The first page takes the writes of all clients for its own.
+    fn record_writes(&mut self, now_ms: u64) {
+        let page = &mut self.pages[0];
+        let at_ms = page.origin_ms + now_ms as f64;
+        let all = &self.world.history.requests;
+        let new =
+            (self.seen_requests..all.len()).filter(|at| matches!(all[*at].ask, Ask::Write { .. }));
+        for position in new {
+            let write = Write {
+                sent_ms: now_ms,
+                ended_ms: None,
+                acknowledged_ms: None,
+            };
+            self.truth.writes.insert(position, write);
+            self.open_writes.push(position);
+            page.history.writes.handle(WriteEvent::Sent { at_ms });
+        }
+        self.seen_requests = all.len();
+        self.open_writes.retain(|position| {
+            let Some(answered) = &all[*position].answer else {
+                return true;
+            };
+            let write = self.truth.writes.get_mut(position).expect("it was sent");
+            let sent_ms = page.origin_ms + write.sent_ms as f64;
+            write.ended_ms = Some(now_ms);
+            page.history
+                .writes
+                .handle(if let Answer::Applied(_) = answered.answer {
+                    write.acknowledged_ms = Some(now_ms);
+                    WriteEvent::Acknowledged { sent_ms, at_ms }
+                } else {
+                    WriteEvent::Failed { sent_ms, at_ms }
+                });
+            false
+        });
     }
 
     fn record_links(&mut self) {

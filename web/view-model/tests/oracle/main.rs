@@ -11,6 +11,7 @@ mod cluster;
 mod drawing;
 mod kinds;
 mod notes;
+mod outages;
 mod outcomes;
 mod page;
 mod replays;
@@ -61,8 +62,10 @@ fn check_with(seed: u64, is_paper: bool) -> Result<(), String> {
         claims::check_settled(&cluster.truth, page)?;
     }
     results::check(&cluster.truth, &cluster.pages[0], cluster.skew_max_ms)?;
-    let saved = run::encode(About::default(), &cluster.pages[0].history, [].iter());
+    let rows = cluster.pages[0].results.rows();
+    let saved = run::encode(About::default(), &cluster.pages[0].history, rows, [].iter());
     let saved = Run::decode(&saved).map_err(|error| error.to_string())?;
+    results::check_saved(&cluster.pages[0], &saved)?;
     let history = match seed % 4 {
         0 => &saved.history,
         1 => &cluster.pages[1].history,

@@ -103,6 +103,7 @@ pub fn is_true_detail(truth: &Truth, point: &Point, detail: &Detail, fact: &Fact
         },
         Detail::Wrote(write) => write.entries.1 <= fact.durable && write.hard_state.term <= real.term && write.snapshot.is_none_or(|index| index == real.snapshot.0),
         Detail::DiskHandover => real.role == Role::Leader && fact.durable < real.commit,
+        Detail::Raised(raised) => raised.term == real.term && truth.has_raised(point.node, raised),
         Detail::Recovered(found) =>
             (found.snapshot, found.last_index, found.hard_state.term, found.hard_state.vote) == (real.snapshot.0, real.last_index, real.term, real.vote),
     })

@@ -26,7 +26,7 @@ pub struct Page {
     pub results: Results,
     state: ClusterState,
     /// What its clock shows at the beginning of the run.
-    origin_ms: f64,
+    pub origin_ms: f64,
     pub delay_max_ms: u64,
     /// By the virtual time of their arrival.
     coming: BTreeMap<u64, Vec<Report>>,
@@ -81,6 +81,7 @@ impl Page {
                 }
             }
         }
+        self.history.writes.advance(clock_ms);
         self.history
             .record(clock_ms, &self.state.status("", &[]), &[]);
         let changed_ms = self.history.points.take_changed_ms();

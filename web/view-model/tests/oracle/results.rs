@@ -9,11 +9,13 @@ use view_model::replay::failover::Failover;
 use view_model::results::row::{Cause, Down, Effect, Election, Row};
 use view_model::results::words::RowText;
 use view_model::results::{Input, ROWS_MAX, Results};
+use view_model::run::Run;
 
 use crate::cluster::ORIGIN_MS;
 use crate::ensure;
 use crate::kinds::check_kinds;
 use crate::notes::is_true_difference;
+use crate::outages::{check_downtime, is_true_forced};
 use crate::page::Page;
 use crate::replays::Replay;
 use crate::truth::{Fact, Truth};
@@ -44,6 +46,7 @@ pub fn check(truth: &Truth, page: &Page, skew_max_ms: f64) -> Result<(), String>
         ensure!(RowText::new(row).title.len() > 1, "{row:?} has no title");
     }
     check.lacks_nothing()?;
+    check_downtime(truth, page, check.error_ms)?;
     // Reports have come late and out of order. That must have left no trace.
     let mut at_once = Results::new(None);
     at_once.handle(0.0, Input::Joined, &page.history);
@@ -55,8 +58,30 @@ pub fn check(truth: &Truth, page: &Page, skew_max_ms: f64) -> Result<(), String>
             "{row:?} should be {expected:?}"
         );
     }
+    ensure!(
+        rows.is_sorted_by(|older, newer| older.number < newer.number),
+        "the numbers don't ascend"
+    );
     let ids = BTreeSet::from_iter(rows.iter().map(|row| row.id));
     ensure!(ids.len() == rows.len(), "two rows have the same id");
+    Ok(())
+}
+
+/// A saved recording must open with the list and the outages that its tab had.
+pub fn check_saved(page: &Page, saved: &Run) -> Result<(), String> {
+    let shown = |rows: &[Row]| {
+        Vec::from_iter(
+            rows.iter()
+                .map(|row| (row.number, row.at_ms, RowText::new(row))),
+        )
+    };
+    ensure!(
+        saved.rows.as_deref().map(shown) == Some(shown(page.results.rows())),
+        "the saved list differs"
+    );
+    let [live, opened] =
+        [&page.history, &saved.history].map(|it| it.writes.outages(0.0, f64::INFINITY));
+    ensure!(live.eq(opened), "the saved outages differ");
     Ok(())
 }
 
@@ -180,7 +205,8 @@ impl Check<'_> {
                 let (old, new) = (self.fact_at(node, at_ms.next_down()).turn.epoch, self.fact_at(node, at_ms));
                 let before = truth.facts[&node].iter().rfind(|fact| fact.turn < new.turn).map(|fact| &fact.node);
                 let is_caused = match &row.cause {
-                    Cause::Links(change) if !is_by_itself => change.rejoined.contains(&node),
+                    Cause::Links(change) if !is_by_itself => change.rejoined.contains(&node) || change.steadied_node == Some(node),
+                    Cause::Links(change) if change.flapping.iter().any(|((_, to), _)| *to == node) => true,
                     &Cause::Resumed { node: resumed } => resumed == node,
                     Cause::Unknown => true,
                     _ => is_by_itself && majority_of(node, row.at_ms) != Some(true) && majority_of(node, at_ms.next_down()) != Some(true),
@@ -247,8 +273,31 @@ impl Check<'_> {
         if election.is_disk_handover && !old.is_some_and(was_stuck) {
             return false;
         }
+        if election
+            .forced
+            .is_some_and(|forced| !is_true_forced(self.truth, election, &forced))
+        {
+            return false;
+        }
         if row.cause == Cause::Unknown {
             return self.is_near(at_ms, won.at_ms);
+        }
+        // Unless the row's fault has cost the leader its role at once, it has changed the link from that leader to the culprit.
+        if let (Some(forced), Cause::Links(change)) = (election.forced, &row.cause)
+            && election.failover.as_ref().and_then(Failover::lost_ms) != Some(row.at_ms)
+        {
+            let way = (forced.leader, forced.by);
+            return self.is_near(at_ms, won.at_ms)
+                && (change.cut.contains(&way)
+                    || change.flapping.iter().any(|(it, _)| *it == way)
+                    || change.rejoined.contains(&forced.by) && forced.deposal.is_some());
+        }
+        if let (Some(forced), Cause::Restarted { node, .. } | Cause::Resumed { node }) =
+            (election.forced, &row.cause)
+        {
+            return self.is_near(at_ms, won.at_ms)
+                && forced.by == *node
+                && forced.deposal.is_some();
         }
         if let Some(old) = election
             .failover
@@ -298,7 +347,14 @@ impl Check<'_> {
     /// Every end of a member and every failover that the recording has must be in exactly one row.
     fn lacks_nothing(&self) -> Result<(), String> {
         let (rows, history) = (self.page.results.rows(), &self.page.history);
-        let full = rows.first().filter(|_| rows.len() == ROWS_MAX);
+        // The rows since the last gap in the numbers are complete.
+        let gap = rows
+            .array_windows()
+            .rfind(|[older, newer]| older.number + 1 < newer.number);
+        let full = gap
+            .map(|[_, newer]| newer)
+            .or(rows.first())
+            .filter(|_| rows.len() == ROWS_MAX);
         let mut victories = history.elected_ms().skip(1);
         let from_ms = full.map_or(0.0, |first| {
             victories

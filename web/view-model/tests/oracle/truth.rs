@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::State;
 use model::recording::point::Ending;
 use model::recording::turn::Turn;
+use tabraft::node::facts::RaisedTerm;
 use tabraft::wire::{Membership, RaftKind, RaftMessage, Report, Role};
 
 /// What a node really was, from a turn on.
@@ -22,8 +23,19 @@ pub struct Fact {
     pub heard: BTreeMap<u64, Turn>,
 }
 
+/// A client's write.
+#[derive(Clone, Copy, Debug)]
+pub struct Write {
+    pub sent_ms: u64,
+    /// When it got any answer, and when that was an acknowledgement.
+    pub ended_ms: Option<u64>,
+    pub acknowledged_ms: Option<u64>,
+}
+
 #[derive(Default)]
 pub struct Truth {
+    /// By their positions in the simulator's history.
+    pub writes: BTreeMap<usize, Write>,
     pub facts: BTreeMap<u64, Vec<Fact>>,
     /// By node and epoch.
     pub ended: BTreeMap<(u64, u64), Ending>,
@@ -62,6 +74,15 @@ impl Truth {
     pub fn was(&self, id: u64, role: Role, term: u64) -> bool {
         self.reports(id)
             .any(|node| (node.role, node.term) == (role, term))
+    }
+
+    /// Whether such a message reached a node while that had an earlier term.
+    pub fn has_raised(&self, id: u64, raised: &RaisedTerm) -> bool {
+        self.arrived.iter().any(|(message, at)| {
+            (message.to, message.from, message.kind, message.term)
+                == (id, raised.from, raised.kind, raised.term)
+                && self.facts[&id][*at].node.term < raised.term
+        })
     }
 
     pub fn sent_by(

@@ -1,7 +1,7 @@
 //! Records the [`Point`]s of one node.
 //!
 //! Under load, that would cost more than the work itself. So a recorder has a budget. When that is
-//! used up, it records a gap, and then nothing until the node is calm or its role changes.
+//! used up, it records a gap, and then nothing until the node is calm, or its role or term changes.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -216,10 +216,8 @@ impl Recorder {
                     *commands = entry::commands(node, *first, next.last);
                 }
             }
-            let campaigns =
-                what == What::Became && matches!(state.role, Role::Candidate | Role::Precandidate);
-            let cause = node.campaign_cause().filter(|_| campaigns);
-            self.add_detailed(what, Some(state), cause.map(Detail::Campaign));
+            let cause = cause_of_role(node, &before, &state).filter(|_| what == What::Became);
+            self.add_detailed(what, Some(state), cause);
         }
         let needs_checkpoint = is_replaced
             || next.last_term != before.last_term
@@ -476,6 +474,15 @@ fn state_of(node: &Node, state: State) -> NodeState {
         keys: node.store().len() as u64,
         digest: node.store().digest(),
     }
+}
+
+/// Why a node has taken a new role or term.
+fn cause_of_role(node: &Node, old: &NodeState, new: &NodeState) -> Option<Detail> {
+    if matches!(new.role, Role::Candidate | Role::Precandidate) {
+        return node.campaign_cause().map(Detail::Campaign);
+    }
+    let raised = node.raised_term()?;
+    (old.term < new.term && raised.term == new.term).then_some(Detail::Raised(raised))
 }
 
 /// Whether a node has lost entries that it had in this state.

@@ -17,7 +17,11 @@ const ROWS_MAX: usize = 3;
 type Said = (RowId, Option<String>);
 
 fn said(row: &Row) -> Said {
-    (row.id, RowText::new(row).figure.map(|figure| figure.value))
+    // A downtime that still grows would be announced again and again.
+    let figure = RowText::new(row)
+        .figure
+        .filter(|_| row.downtime.is_complete());
+    (row.id, figure.map(|figure| figure.value))
 }
 
 #[component]

@@ -6,7 +6,7 @@ mod row;
 
 use std::time::Duration;
 
-use leptos::ev::PointerEvent;
+use leptos::ev::{self, PointerEvent};
 use leptos::html;
 use leptos::prelude::*;
 
@@ -18,6 +18,8 @@ use crate::panels::copy_link::copy_text;
 use crate::state::results::Results;
 use crate::state::shown::player::Player;
 use crate::widgets::focus::focus_first;
+use crate::widgets::input::matches_media;
+use crate::widgets::signal::set_if_changed;
 use crate::widgets::time::time_of_day;
 use view_model::results::Input;
 use view_model::results::markdown::markdown;
@@ -37,6 +39,10 @@ enum Copied {
     Refused(String),
 }
 
+/// In such a window, the list has room for [`ROWS_IN_VIEW`] closed rows, or for one open row.
+const LOW_WINDOW: &str = "(min-width: 720px) and (max-height: 719px)";
+const ROWS_IN_VIEW: usize = 4;
+
 /// The list is hidden while it has no rows.
 #[component]
 pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> impl IntoView {
@@ -53,8 +59,16 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
     });
     let has_news = move || is_held.get() && *current.read() != *rows.read();
     let newest = Memo::new(move |_| rows.read().last().map(|row| row.id));
-    // While no row is chosen, the newest one is open.
-    let open = Memo::new(move |_| chosen.get().or(newest.get()));
+    let is_low = RwSignal::new(matches_media(LOW_WINDOW));
+    let resizes = window_event_listener(ev::resize, move |_| {
+        set_if_changed(is_low, matches_media(LOW_WINDOW))
+    });
+    on_cleanup(move || resizes.remove());
+    // While no row is chosen, the newest one is open, unless the other rows need its room.
+    let open = Memo::new(move |_| {
+        let has_room = !is_low.get() || rows.read().len() < ROWS_IN_VIEW;
+        chosen.get().or(newest.get().filter(|_| has_room))
+    });
     let (list, copied) = (NodeRef::<html::Ol>::new(), RwSignal::new(Copied::No));
     let anchor = Anchor::new(list);
     // The newest row when the visitor chose one.
@@ -99,7 +113,7 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
     let newest_with = move |has: fn(&Row) -> bool| {
         Memo::new(move |_| rows.read().iter().rfind(|row| has(row)).map(|row| row.id))
     };
-    let failover = newest_with(|row| row.election().is_some());
+    let failover = newest_with(Row::has_election);
     let installed = newest_with(|row| row.installer().is_some());
     let hook = move |id| match Some(id) {
         id if id == failover.get() => Some("failover"),

@@ -13,7 +13,7 @@ use crate::widgets::visible_text;
 use browser::clock::cluster_ms;
 use model::label;
 use view_model::navigation::replays::ReplayInput;
-use view_model::results::row::{Cause, Row, SeriesKind};
+use view_model::results::row::{Cause, Effect, Row, SeriesKind};
 use view_model::results::words::{Figure, RowText, age};
 use view_model::write_result::Tone;
 
@@ -74,6 +74,7 @@ pub fn ResultRow(
                         {move || text.read().title.clone()}
                     </span>
                     {move || text.read().figure.as_ref().map(figure_value)}
+                    {move || text.read().figure.as_ref().and_then(figure_measure)}
                     {move || text.read().brief.clone().map(|brief| view! { <span class="outcome">{brief}</span> })}
                     <Show when=move || is_open.get()>
                         <Age at_ms=Signal::derive(move || row.read().at_ms) player />
@@ -81,7 +82,7 @@ pub fn ResultRow(
                 </button>
                 <Show when=move || is_open.get()>
                     <div class="more">
-                        <Details text />
+                        <Details row text />
                         <Buttons row on_action player measuring />
                     </div>
                 </Show>
@@ -98,6 +99,11 @@ fn figure_value(figure: &Figure) -> impl IntoView + use<> {
         Tone::Bad => "figure bad",
     };
     view! { <b class=class>{figure.value.clone()}</b> }
+}
+
+fn figure_measure(figure: &Figure) -> Option<impl IntoView + use<>> {
+    let measure = figure.measure.clone();
+    (!measure.is_empty()).then(|| view! { <span class="figure-kind">" " {measure} " "</span> })
 }
 
 /// How long ago the cause was. In a simulation or a saved recording, it is the time on their own clock.
@@ -122,7 +128,15 @@ fn Age(at_ms: Signal<f64>, player: Player) -> impl IntoView {
 }
 
 #[component]
-fn Details(text: Memo<RowText>) -> impl IntoView {
+fn Details(row: Memo<Row>, text: Memo<RowText>) -> impl IntoView {
+    let claims = move || {
+        let row = row.read();
+        let claims = row.effects().filter_map(|effect| match effect {
+            Effect::Differs(difference, node) => Some(format!("{difference:?} {{ node: {node} }}")),
+            _ => None,
+        });
+        Vec::from_iter(claims).join(", ")
+    };
     move || {
         let RowText {
             figure,
@@ -133,13 +147,9 @@ fn Details(text: Memo<RowText>) -> impl IntoView {
         let figure = figure.map(|figure| {
             view! { <p class="headline">{figure_value(&figure)} " " {figure.caption.clone()}</p> }
         });
-        let claims = differences
-            .iter()
-            .map(|(it, node)| format!("{it:?} {{ node: {node} }}"));
-        let claims = Vec::from_iter(claims).join(", ");
         let remarks = differences
-            .iter()
-            .map(|(it, node)| view! { <p>{it.sentence(*node)}</p> });
+            .into_iter()
+            .map(|sentence| view! { <p>{sentence}</p> });
         let remarks = Vec::from_iter(remarks);
         view! {
             {figure}

@@ -40,6 +40,7 @@ use model::{Event, FaultyLink, NodeStatus, Status, Work};
 use view_model::history::moment::PRESENT;
 use view_model::history::pace::Pace;
 use view_model::history::{History, events};
+use view_model::results::row::Row;
 
 /// The page's client of the cluster. Cheap to copy.
 #[derive(Clone, Copy)]
@@ -119,6 +120,8 @@ pub struct Live {
     pub has_load: RwSignal<bool>,
     /// What the signals above have shown so far.
     pub history: StoredValue<History>,
+    /// The list *What happened*, oldest first. [`Results`](crate::state::results::Results) makes it.
+    pub rows: RwSignal<Vec<Row>>,
     /// Notifies when it has new points, marks or commands.
     pub recorded: Trigger,
     /// Notifies when a simulated cluster has gone to another moment.
@@ -156,6 +159,7 @@ impl Live {
             busy: RwSignal::default(),
             has_load: RwSignal::default(),
             history: StoredValue::default(),
+            rows: RwSignal::default(),
             recorded: Trigger::new(),
             jumped: Trigger::new(),
             entries_in_view: StoredValue::default(),

@@ -343,6 +343,7 @@ impl<'a> Reader<'a> {
             .map(|note| note + ".");
         let remarks = verdict.remarks.iter().cloned().chain(notes).collect();
         Some(Run {
+            rows: None,
             about: About {
                 cluster: name,
                 ..About::default()

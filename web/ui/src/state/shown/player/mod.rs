@@ -242,7 +242,8 @@ impl Recorder for Player {
         };
         let events = live.events.read_untracked();
         let oldest_first = events.iter().rev().map(Arc::as_ref);
-        run::encode(about, &live.history.read_value(), oldest_first)
+        let rows = live.rows.read_untracked();
+        run::encode(about, &live.history.read_value(), &rows, oldest_first)
     }
 
     fn open(&self, bytes: &[u8]) -> Result<(), FrameError> {

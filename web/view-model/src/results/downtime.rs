@@ -1,0 +1,98 @@
+//! Gives each row the outages of this tab's writes that overlap its elections, or the loss of its majority.
+//!
+//! An outage counts in one row only, so that the figures of all rows add up.
+
+use std::collections::BTreeMap;
+
+use super::row::{Effect, Row};
+use crate::history::writes::{Outage, WriteSeries};
+
+/// *Keep writing* makes a write at least once a second. So a write meets a fault within this many milliseconds.
+const NOTICED_WITHIN_MS: f64 = 1_250.0;
+/// An outage that still lasts is only shown from this length on, in milliseconds. Most are over sooner.
+const LASTING_MIN_MS: f64 = 1_000.0;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Downtime {
+    /// Oldest first.
+    pub outages: Vec<Outage>,
+    /// The number of an earlier row that counts an outage which lasted into this one.
+    pub counted_in: Option<u32>,
+    /// How many of the row's elections happened while this tab wasn't writing.
+    pub unobserved: usize,
+}
+
+impl Downtime {
+    pub fn total_ms(&self) -> f64 {
+        self.outages.iter().map(Outage::length_ms).sum()
+    }
+
+    /// Whether each outage has ended with an acknowledged write. Otherwise the total is only a lower bound.
+    pub fn is_complete(&self) -> bool {
+        self.outages.iter().all(|outage| outage.is_over)
+    }
+}
+
+/// `rows` are oldest first.
+pub(super) fn update(rows: &mut [Row], writes: &WriteSeries) {
+    // The number of the row that counts an outage, by the bits of the outage's beginning.
+    let mut counted = BTreeMap::new();
+    for position in 0..rows.len() {
+        let next_ms = rows
+            .get(position + 1)
+            .map_or(f64::INFINITY, |next| next.at_ms);
+        let row = &mut rows[position];
+        let mut downtime = Downtime::default();
+        for (from_ms, to_ms) in spans(row, next_ms) {
+            let Some(outage) = longest(writes, &row.downtime.outages, from_ms, to_ms) else {
+                downtime.unobserved += usize::from(!writes.was_writing(from_ms));
+                continue;
+            };
+            let is_shown =
+                outage.is_over || outage.length_ms() >= LASTING_MIN_MS || row.election().is_some();
+            match *counted
+                .entry(outage.from_ms.to_bits())
+                .or_insert(row.number)
+            {
+                other if other != row.number => downtime.counted_in = Some(other),
+                _ if !is_shown || downtime.outages.last() == Some(&outage) => {}
+                _ => downtime.outages.push(outage),
+            }
+        }
+        row.downtime = downtime;
+    }
+}
+
+/// The times in which the row says that no leader could acknowledge a write. `next_ms` is the time of the next row.
+fn spans(row: &Row, next_ms: f64) -> Vec<(f64, f64)> {
+    let of_elections = row.elections().map(|(won_ms, election)| {
+        let began_ms = election.failover.as_ref().map(|failover| failover.began_ms);
+        // Without a recorded campaign, the victory is only known from a status, which comes late.
+        let from_ms = election.lost_ms().or(began_ms);
+        (from_ms.unwrap_or(won_ms - NOTICED_WITHIN_MS), won_ms)
+    });
+    let mut spans = Vec::from_iter(of_elections);
+    let stops_writes = |effect: &Effect| {
+        matches!(
+            effect,
+            Effect::NoMajority
+                | Effect::LostLeader { .. }
+                | Effect::TooFewDisks { .. }
+                | Effect::LeaderHangs
+        )
+    };
+    if spans.is_empty() && row.effects().any(stops_writes) {
+        spans.push((row.at_ms, next_ms.min(row.at_ms + NOTICED_WITHIN_MS)));
+    }
+    spans
+}
+
+/// The longest outage that overlaps a span. `known` are those that the row has already, because the series drops short ones after a while.
+fn longest(writes: &WriteSeries, known: &[Outage], from_ms: f64, to_ms: f64) -> Option<Outage> {
+    let later = &known[known.partition_point(|outage| outage.to_ms < from_ms)..];
+    let kept = later.iter().take_while(|outage| outage.from_ms <= to_ms);
+    kept.copied()
+        .filter(|outage| outage.is_over)
+        .chain(writes.outages(from_ms, to_ms))
+        .max_by(|one, other| one.length_ms().total_cmp(&other.length_ms()))
+}

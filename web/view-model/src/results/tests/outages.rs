@@ -1,0 +1,241 @@
+//! Scenarios for elections that repeat, for downtime, and for saved rows.
+
+use tabraft::node::facts::RaisedTerm;
+use tabraft::wire::RaftKind;
+
+use super::*;
+use crate::results::row::Row;
+use crate::results::saved::SavedList;
+use model::WriteEvent;
+
+impl Tab {
+    /// A write is sent now, and acknowledged after this many milliseconds, in which `meanwhile` happens.
+    fn write_during(&mut self, ms: f64, meanwhile: impl FnOnce(&mut Self)) {
+        let sent_ms = self.script.now_ms;
+        let at_ms = sent_ms + ms;
+        self.script
+            .history
+            .writes
+            .handle(WriteEvent::Sent { at_ms: sent_ms });
+        meanwhile(self);
+        for second in 0..(ms / 1_000.0) as u32 {
+            self.script
+                .history
+                .writes
+                .advance(sent_ms + 1_000.0 * f64::from(second + 1));
+        }
+        self.script
+            .history
+            .writes
+            .handle(WriteEvent::Acknowledged { sent_ms, at_ms });
+        self.script.now_ms = self.script.now_ms.max(at_ms);
+    }
+
+    fn time_out(&mut self, node: u64, term: u64) {
+        self.script.detail = Some(Detail::Campaign(CampaignCause::Timeout));
+        self.script.add(node, What::Became, |it| {
+            (it.role, it.term) = (Role::Candidate, term)
+        });
+    }
+
+    fn learn(&mut self, node: u64, from: u64, term: u64) {
+        let kind = RaftKind::AppendResponse;
+        self.script.detail = Some(Detail::Raised(RaisedTerm { from, kind, term }));
+        self.script.add(node, What::Became, |it| {
+            (it.role, it.term) = (Role::Follower, term)
+        });
+    }
+
+    /// Node 3 begins a term, the leader hears of it, and node 2 wins the next one after 0.6 s.
+    fn depose(&mut self, leader: u64, term: u64) {
+        self.time_out(3, term);
+        self.learn(leader, 3, term);
+        self.elect(term + 1, 600.0, CampaignCause::Timeout);
+    }
+
+    /// From now on, the links of node 3 have this fault.
+    fn impair(&mut self, fault: LinkFault) {
+        let links =
+            [(1, 3), (3, 1), (2, 3), (3, 2)].map(|(from, to)| FaultyLink { from, to, fault });
+        self.script.add(CLIENT, What::Links(links.into()), |_| {});
+    }
+
+    fn with_lossy_follower() -> Self {
+        let mut tab = Self::new();
+        tab.configure(&Change::of(&[("pre_vote", "off")]));
+        tab.impair(LinkFault {
+            loss_pct: 90.0,
+            ..LinkFault::default()
+        });
+        tab
+    }
+
+    fn depose_three_times(&mut self, is_writing: [bool; 3]) {
+        for ((leader, term), is_writing) in [(1, 3), (2, 5), (2, 7)].into_iter().zip(is_writing) {
+            self.script.now_ms += 3_000.0;
+            if is_writing {
+                self.write_during(700.0, |tab| tab.depose(leader, term));
+            } else {
+                self.depose(leader, term);
+            }
+            self.update();
+        }
+    }
+}
+
+#[test]
+fn elections_under_one_fault_share_its_row() {
+    let mut tab = Tab::with_lossy_follower();
+    tab.depose_three_times([true; 3]);
+    let rows = tab.rows();
+    assert_eq!(rows.len(), 2);
+    assert!(
+        rows[1].ends_with("2.10 s of downtime in all. Node 3 forced 3 elections in 8 s by raising its term. Writes stopped 3 times."),
+        "{rows:?}"
+    );
+    let mechanism = "The last time, node 3's election timeout ran out, and it began term 7 without a pre-vote. Its response carried that term to node 2, the leader, which stepped down.";
+    assert!(tab.open(1).contains(mechanism), "{}", tab.open(1));
+}
+
+#[test]
+fn a_row_says_what_its_figure_measures() {
+    let mut tab = Tab::with_lossy_follower();
+    tab.depose_three_times([false; 3]);
+    let text = tab.open(1);
+    assert!(
+        text.starts_with("1.80 s in all until the new leaders won.")
+            && text.contains("wasn't writing"),
+        "{text}"
+    );
+
+    let mut tab = Tab::with_lossy_follower();
+    tab.depose_three_times([false, true, true]);
+    let text = tab.open(1);
+    assert!(
+        text.starts_with("1.40 s of downtime") && text.contains("during 1 of the elections"),
+        "{text}"
+    );
+
+    let mut tab = Tab::new();
+    tab.write_during(710.0, |tab| {
+        tab.end(1, Ending::Crashed);
+        tab.elect(3, 640.0, CampaignCause::Timeout);
+    });
+    let text = tab.open(0);
+    assert!(
+        text.starts_with("0.71 s of downtime.") && text.contains("victory came after 0.64 s"),
+        "{text}"
+    );
+
+    let mut tab = Tab::new();
+    tab.write_during(5.0, |_| {});
+    tab.end(1, Ending::Crashed);
+    tab.elect(3, 50.0, CampaignCause::Succession(1));
+    let text = tab.open(0);
+    assert!(
+        text.starts_with("0.05 s until node 2 won.") && text.contains("had to wait"),
+        "{text}"
+    );
+}
+
+#[test]
+fn the_culprit_is_the_node_that_began_the_term() {
+    let mut tab = Tab::new();
+    tab.time_out(3, 3);
+    tab.learn(2, 3, 3);
+    tab.learn(1, 2, 3);
+    tab.elect(4, 600.0, CampaignCause::Timeout);
+    assert!(tab.rows()[0].ends_with("Node 3 forced 1 election by raising its term."));
+    assert!(
+        tab.open(0)
+            .contains("Node 2's response carried that term to node 1")
+    );
+}
+
+#[test]
+fn without_the_recorded_message_nobody_is_blamed() {
+    let mut tab = Tab::with_lossy_follower();
+    tab.time_out(3, 3);
+    tab.script.add(1, What::Became, |it| {
+        (it.role, it.term) = (Role::Follower, 3)
+    });
+    tab.elect(4, 600.0, CampaignCause::Timeout);
+    let rows = tab.rows();
+    assert!(
+        rows.len() == 3 && !rows.concat().contains("forced"),
+        "{rows:?}"
+    );
+}
+
+#[test]
+fn elections_after_the_repair_do_not_count_for_the_fault() {
+    let mut tab = Tab::with_lossy_follower();
+    tab.cut(&[]);
+    tab.depose_three_times([true; 3]);
+    let rows = tab.rows();
+    assert!(!rows[1].contains("election"), "{rows:?}");
+    assert!(
+        rows[3].starts_with(
+            "There were 3 elections in 8 s. 2.10 s of downtime in all. Node 3 forced 3 elections"
+        ),
+        "{rows:?}"
+    );
+}
+
+#[test]
+fn an_outage_counts_in_one_row() {
+    let mut tab = Tab::new();
+    tab.write_during(2_100.0, |tab| {
+        tab.occur(
+            1,
+            Occurrence::Disk(model::DiskFault::delay(model::DiskFault::HANG_MS)),
+        );
+        tab.elect(3, 2_000.0, CampaignCause::Transfer(1));
+    });
+    assert!(tab.rows()[0].contains("2.10 s of downtime. It was the leader"));
+    let text = tab.open(1);
+    assert!(
+        text.ends_with("so row 1 counts that downtime.") && !text.contains(" s "),
+        "{text}"
+    );
+}
+
+#[test]
+fn only_the_preset_the_paper_has_asides_on_the_paper() {
+    for (preset, has_aside) in [(Behaviour::Servers, false), (Behaviour::Paper, true)] {
+        let mut tab = Tab::new();
+        tab.configure(&tab.settings.change_to_behaviour(preset));
+        tab.configure(&Change::of(&[("check_quorum", "on")]));
+        tab.cut(&[(1, 2), (1, 3)]);
+        tab.script
+            .add(1, What::Became, |it| it.role = Role::Follower);
+        let last = tab.rows().len() - 1;
+        let text = tab.open(last);
+        assert!(text.contains("stepped down by itself"), "{text}");
+        assert_eq!(text.contains("paper"), has_aside, "{text}");
+    }
+}
+
+#[test]
+fn saved_rows_are_the_same_after_the_recording_has_dropped_their_events() {
+    let mut tab = Tab::with_lossy_follower();
+    tab.depose_three_times([true; 3]);
+    tab.occur(2, Occurrence::Disk(model::DiskFault::delay(40.0)));
+    tab.update();
+    tab.script.history.points.keep_newest(1);
+    let rows = tab.results.rows();
+    let saved = SavedList::new(rows, &tab.script.history, f64::is_finite);
+    let opened = saved.into_rows(f64::is_finite).unwrap();
+    let shown = |rows: &[Row]| {
+        let parts = |row: &Row| {
+            (
+                row.number,
+                row.at_ms,
+                RowText::new(row),
+                row.settings.clone(),
+            )
+        };
+        Vec::from_iter(rows.iter().map(parts))
+    };
+    assert_eq!((opened.len(), shown(&opened)), (3, shown(rows)));
+}
