@@ -367,6 +367,14 @@ impl Browser {
                 break;
             }
         }
+        if self.kind == Kind::WebKit {
+            // MiniBrowser never brings another tab to the front, so only a window gets drawn.
+            return session
+                .driver
+                .new_window()
+                .await
+                .context("opening a window");
+        }
         session.driver.new_tab().await.context("opening a tab")
     }
 

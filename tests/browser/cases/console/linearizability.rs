@@ -46,7 +46,8 @@ pub async fn verdict_of_a_tab(case: &Case) -> Result<()> {
         found == json!({ "linearizable": true, "ops": 160, "leftOut": 0 }),
         "{found}"
     );
-    tab.says_exactly("verdict", "All checked replies were linearizable.")
+    tab.until("!the('verdict').open").await?;
+    tab.says_exactly("verdict-summary", "All checked replies were linearizable.")
         .await?;
     tab.press("verdict-summary").await?;
     tab.shows_numbers("verdict", &[160]).await?;
