@@ -211,5 +211,19 @@
     return new XMLSerializer().serializeToString(svg);
   }
 
-  Object.assign(globalThis, { tabraftPicture: { frame, file } });
+  /**
+   * Draws the text of an SVG file at twice its size, so that it stays sharp on a slide.
+   * @type {(svg: string) => Promise<Blob | null>}
+   */
+  async function png(svg) {
+    const image = new Image();
+    // The page's content security policy allows no image from a blob.
+    image.src = `data:image/svg+xml,${encodeURIComponent(svg)}`;
+    await image.decode();
+    const canvas = Object.assign(document.createElement("canvas"), { width: 2 * image.width, height: 2 * image.height });
+    canvas.getContext("2d")?.drawImage(image, 0, 0, canvas.width, canvas.height);
+    return new Promise((done) => canvas.toBlob(done));
+  }
+
+  Object.assign(globalThis, { tabraftPicture: { frame, file, png } });
 })();

@@ -32,13 +32,14 @@ const MODEL_GROUPS: [&str; 7] = [
 
 /// The modules in `cluster` and `data` that may import the live cluster or the player. The others get only `Shown` and
 /// `Controls`, which keep live state private. So their pictures can't contradict each other.
-const MAY_IMPORT_LIVE_STATE: [&str; 6] = [
+const MAY_IMPORT_LIVE_STATE: [&str; 7] = [
     // These act on the present.
     "cluster::controls",
     "data::write",
     // These choose the moment, and so see all moments.
     "cluster::diagram",
     "cluster::time_bar",
+    "cluster::timeline",
     // It reads a node's database.
     "cluster::inside",
     // They are about this tab, and aren't recorded.

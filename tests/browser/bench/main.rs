@@ -4,7 +4,7 @@
 //!
 //! - [`tabraft`], [`limit`], [`etcd`], [`databases`]: the same load for each of them
 //! - [`turns`]: runs the first three in turns; [`builds`]: does that with several builds of tabraft
-//! - [`failover`], [`faults`], [`pair`], [`archive`], [`idle`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`windows`], [`work`], [`download`]: everything else
+//! - [`failover`], [`faults`], [`pair`], [`archive`], [`idle`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`timeline`], [`windows`], [`work`], [`download`]: everything else
 //! - [`cell`], [`results`], [`summary`]: the figures; [`report`]: prints them
 //! - [`stage`]: opens browsers and tabs, and checks the benchmark against the cluster
 
@@ -32,6 +32,7 @@ mod results;
 mod stage;
 mod summary;
 mod tabraft;
+mod timeline;
 mod turns;
 mod windows;
 mod work;
@@ -118,6 +119,12 @@ impl Bench {
             "hidden" => self.hidden().await,
             "front" => self.front().await,
             "frames" => self.frames().await,
+            "timeline" => {
+                let measure =
+                    async |case: &_| timeline::measure(case, &self.options, &self.progress).await;
+                self.all.timeline = Some(play(measure).await?);
+                Ok(())
+            }
             "work" => self.work().await,
             _ => bail!("there is no such part"),
         }

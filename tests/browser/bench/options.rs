@@ -10,7 +10,7 @@ use tabraft_browser_tests::runner::number_from;
 pub struct Options {
     /// Whether to measure less of everything.
     pub quick: bool,
-    /// The parts to measure. If empty, all but the [`GRID`].
+    /// The parts to measure. If empty, all but the [`GRID`] and `timeline`.
     pub only: Vec<String>,
     /// `BENCH_SECONDS`: how long each run of a cell is measured.
     pub run_ms: u64,
@@ -27,10 +27,13 @@ pub struct Options {
     pub entries: u64,
     /// `BENCH_HIDDEN_SECONDS`: how long all tabs are hidden.
     pub hidden_seconds: u64,
+    /// `BENCH_TIMELINE_SECONDS`: how long *Keep writing* fills the timeline.
+    #[serde(default)]
+    pub timeline_seconds: u64,
 }
 
 /// The names of the parts, with descriptions.
-pub const PARTS: [(&str, &str); 21] = [
+pub const PARTS: [(&str, &str); 22] = [
     (
         "limit",
         "the limit of this browser, tabraft and etcd, in turns",
@@ -75,6 +78,10 @@ pub const PARTS: [(&str, &str); 21] = [
     ("hidden", "all tabs hidden"),
     ("front", "the page in front, and a client without views"),
     ("frames", "the frames of the page in front"),
+    (
+        "timeline",
+        "what the timeline costs, also after an hour of writes",
+    ),
     ("work", "the work behind a put, and behind an idle cluster"),
 ];
 
@@ -111,11 +118,13 @@ impl Options {
             writes: number_from("BENCH_WRITES", usual(300_000, 100_000))?.max(1_000),
             entries: number_from("BENCH_ENTRIES", 100_000)?.max(1),
             hidden_seconds: number_from("BENCH_HIDDEN_SECONDS", usual(30, 10))?.max(1),
+            timeline_seconds: number_from("BENCH_TIMELINE_SECONDS", usual(3_600, 60))?,
         })
     }
 
     pub fn wants(&self, part: &str) -> bool {
-        self.only.is_empty() && !GRID.contains(&part) || self.only.iter().any(|it| it == part)
+        let takes_an_hour = GRID.contains(&part) || part == "timeline";
+        self.only.is_empty() && !takes_an_hour || self.only.iter().any(|it| it == part)
     }
 
     /// The number of deaths after which it takes seconds to go on.

@@ -14,6 +14,7 @@ use crate::machine::Machine;
 use crate::options::Options;
 use crate::restart::Restart;
 use crate::stage::Check;
+use crate::timeline::Timeline;
 use crate::turns::Round;
 use crate::work::Work;
 use crate::{archive, builds, idle, pair, windows};
@@ -46,6 +47,7 @@ pub struct Results {
     pub hidden: Option<Hidden>,
     pub front: Option<Front>,
     pub frames: Option<Frames>,
+    pub timeline: Option<Timeline>,
     pub download: Option<Download>,
     #[serde(default)]
     pub work: Option<Work>,
@@ -76,6 +78,7 @@ impl Results {
             hidden: None,
             front: None,
             frames: None,
+            timeline: None,
             download: None,
             work: None,
             checks: vec![],

@@ -44,5 +44,6 @@ pub mod summary;
 pub mod term_colours;
 pub mod text;
 pub mod time_bar;
+pub mod timeline;
 pub mod welcome;
 pub mod write_result;

@@ -245,7 +245,10 @@ async fn forced_colours(tab: &Tab) -> Result<()> {
         const colour = (part) => getComputedStyle(document.querySelector(part)).backgroundColor;
         return pairs.filter(([one, other]) => colour(one) === colour(other))";
     tab.until("document.querySelector('.time .leads')").await?;
+    tab.press("show-timeline").await?;
+    tab.until("the('zoom-all')").await?;
     let same: Vec<Vec<String>> = tab.query(look).await?;
+    tab.press("close-timeline").await?;
     ensure!(same.is_empty(), "these look the same: {same:?}");
     Ok(())
 }

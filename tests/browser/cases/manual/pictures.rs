@@ -1,5 +1,6 @@
 //! Makes the manual's pictures of the main page. Those of a feature are made beside its cases.
 
+use crate::views::timeline;
 use crate::windows::{counts_on, open_all};
 use base64::prelude::*;
 use tabraft_browser_tests::case::workspace;
@@ -174,4 +175,14 @@ pub async fn pictures_of_the_tour(case: &Case) -> Result<()> {
     tab.claims(&format!("log-{next}"), "commit=5").await?;
     tab.claims("diagram-list", "Leader term=3").await?;
     tab.screenshot(&path("failover")).await
+}
+
+/// The picture that *Save picture* makes of the README's experiment.
+pub async fn pictures_of_the_timeline(case: &Case) -> Result<()> {
+    let tab = case.open_at(&case.server.page("")).await?;
+    tab.on_screen(Screen::new(1280, 800, false)).await?;
+    timeline::flapping_follower(&tab, 5).await?;
+    timeline::save(&tab, "timeline-svg").await?;
+    let svg: String = tab.query("return harness.file.text()").await?;
+    Ok(std::fs::write(path("timeline").with_extension("svg"), svg)?)
 }

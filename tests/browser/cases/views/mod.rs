@@ -22,6 +22,7 @@ pub mod replica_differences;
 pub mod results;
 pub mod same_moment;
 pub mod time_bar;
+pub mod timeline;
 pub mod write_outcomes;
 
 use tabraft_browser_tests::entry;
@@ -31,6 +32,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, same_moment::panels_agree).quick(),
     entry!(CHROMIUM, monkey::monkey).seeded(monkey::seeds),
     entry!(CHROMIUM of ALL, time_bar::look_back),
+    entry!(CHROMIUM, timeline::timeline_shows_a_flapping_follower),
     entry!(CHROMIUM of ALL, log_entry::entry_of_the_log),
     entry!(CHROMIUM of ALL, replica_differences::replicas_differ),
     entry!(CHROMIUM of BOTH, logs::logs_scroll),

@@ -1,4 +1,4 @@
-//! The timeline, which can show the cluster as it was at an earlier moment.
+//! The time bar, which can show the cluster as it was at an earlier moment.
 
 use std::collections::BTreeMap;
 
@@ -14,6 +14,14 @@ async fn terms(tab: &Tab, node: u64) -> Result<Vec<u64>> {
 /// The slider's text for screen readers.
 async fn value(tab: &Tab) -> Result<String> {
     tab.property("time-slider", "ariaValueText").await
+}
+
+/// The time bar has the span that was chosen in the timeline.
+async fn zoom(tab: &Tab, span: &str) -> Result<()> {
+    for button in ["show-timeline", span, "close-timeline"] {
+        tab.press(button).await?;
+    }
+    Ok(())
 }
 
 /// Presses a key on the slider.
@@ -34,7 +42,7 @@ async fn views(tab: &Tab, node: u64) -> Result<[String; 3]> {
     tab.eval(look, json!(node.to_string())).await
 }
 
-/// A leader crashes. The timeline shows its band, a mark for the crash, and the band of the next leader. Then
+/// A leader crashes. The time bar shows its band, a mark for the crash, and the band of the next leader. Then
 /// the user goes back to a moment before the crash. The sentence, the map, the log and the card show that
 /// moment and say that it is in the past, but actions affect the present. *Live* returns to the present.
 pub async fn look_back(case: &Case) -> Result<()> {
@@ -46,7 +54,7 @@ pub async fn look_back(case: &Case) -> Result<()> {
         tab.put("k", &n.to_string()).await?;
     }
     tab.agreement(3).await?;
-    tab.press("zoom-30s").await?;
+    zoom(&tab, "zoom-30s").await?;
     eventually("the band of the leader", SOON, async || {
         let terms = terms(&tab, old).await?;
         ensure!(
@@ -70,7 +78,6 @@ pub async fn look_back(case: &Case) -> Result<()> {
     tab.shows("replay", "the election", |it| !it.is_empty())
         .await?;
     tab.press("live").await?;
-    tab.reveal("timeline-writes").await?;
     let (new, next) = tab.leader_other_than(&[old]).await?;
     tab.put("k", "after").await?;
     eventually("the crash and the next leader", SOON, async || {
@@ -84,10 +91,6 @@ pub async fn look_back(case: &Case) -> Result<()> {
         Ok(())
     })
     .await?;
-    let drawn =
-        "return document.querySelector('[data-testid=timeline-writes] path').getAttribute('d')";
-    let chart: String = tab.query(drawn).await?;
-    ensure!(!chart.is_empty(), "no writes are drawn");
     ensure!(
         !tab.is_enabled("live").await?,
         "the past is shown without being asked for"
@@ -138,7 +141,7 @@ pub async fn look_back(case: &Case) -> Result<()> {
                  const at = { clientX: it.left + it.width / 2, clientY: it.top + 4, pointerId: 1, button: 0, bubbles: true };\
                  slider.dispatchEvent(new PointerEvent('pointerdown', at));\
                  slider.dispatchEvent(new PointerEvent('pointerup', at))";
-    tab.press("zoom-2min").await?;
+    zoom(&tab, "zoom-2min").await?;
     tab.run(click, json!(term)).await?;
     tab.shows_leader_in(old, term).await?;
     key(&tab, Key::Escape).await?;
@@ -192,7 +195,7 @@ fn pairs(all: &[(&str, &str)]) -> BTreeMap<String, String> {
     all.iter().map(owned).collect()
 }
 
-/// Waits for a moment, so that the timeline has a moment to go back to.
+/// Waits for a moment, so that the time bar has a moment to go back to.
 async fn time_passes(tab: &Tab) -> Result<()> {
     let now = "return performance.now()";
     let began: f64 = tab.query(now).await?;
@@ -226,7 +229,7 @@ pub async fn look_back_at_keys(case: &Case) -> Result<()> {
     keys_become(&tab, &stages[2]).await?;
     time_passes(&tab).await?;
 
-    tab.press("zoom-30s").await?;
+    zoom(&tab, "zoom-30s").await?;
     key(&tab, Key::Home).await?;
     tab.claims("keys-told", "Unread").await?;
     let file = tab.query::<String>(SAVE).await?;

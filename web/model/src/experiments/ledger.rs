@@ -23,7 +23,7 @@ const LEASE_MS: f64 = 1_500.0;
 /// A longer time between two ticks means that no tab was open, or that the browser was too busy. That is no fault of the cluster.
 const GAP_MAX_MS: f64 = 3_000.0;
 /// A write that takes this long has waited, even if it is saved before the next tick.
-const WAIT_MIN_MS: f64 = 250.0;
+pub const WAIT_MIN_MS: f64 = 250.0;
 pub const PERIODS_MAX: usize = 30;
 /// So many of the next keys are watched, too, because a write can take effect long after it has failed.
 const KEYS_AHEAD: u64 = 10;

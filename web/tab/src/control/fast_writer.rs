@@ -12,6 +12,9 @@ use model::experiments::load::test_keys::KEEP_WRITING;
 use model::experiments::write_rate::WriteRate;
 use model::{ApiError, CallOptions};
 
+/// A tab that was frozen doesn't make up for ticks that have waited longer than this, in milliseconds.
+const LATE_MS: f64 = 500.0;
+
 #[derive(Default)]
 pub(super) struct FastWriter {
     /// Only exists while it writes.
@@ -30,9 +33,8 @@ impl FastWriter {
             return Ok(());
         }
         let every_ms = WriteRate::Fast.every_ms();
-        // A tab that was busy or frozen doesn't make up for the ticks that have piled up.
         let tick = move |queued_ms| {
-            if queued_ms < every_ms && !must_skip() {
+            if queued_ms < LATE_MS && !must_skip() {
                 spawn_local(self.write(data));
             }
         };

@@ -24,7 +24,6 @@ use model::cluster::membership::Goal;
 use model::experiments::measure::plan::Plan;
 use model::experiments::measure::repairs::Repairs;
 use model::experiments::measure::row::Row;
-use model::experiments::measure::trace::Trace;
 use model::settings::activity::Kind;
 use model::{ApiError, Code, Update};
 
@@ -44,7 +43,6 @@ pub struct Measure {
     activities: Activities,
     control: Option<&'static Control>,
     progress: Cell<Option<Progress>>,
-    trace: RefCell<Trace>,
     repaired: RefCell<Repairs>,
     is_undoing: Cell<bool>,
 }
@@ -63,7 +61,6 @@ impl Measure {
             is_undoing: Cell::default(),
             control,
             progress: Cell::default(),
-            trace: RefCell::default(),
             repaired: RefCell::default(),
         }
     }
@@ -87,7 +84,6 @@ impl Measure {
             let message = "A measurement is already starting in this tab.";
             return Err(ApiError::new(Code::Busy, message));
         }
-        self.trace.take();
         self.repaired.take();
         let total = (!by_hand).then(|| plan.rows.iter().map(|row| row.trials).sum());
         // The progress is set before the wait for the lock, so that `stop` works during that wait.
@@ -154,10 +150,6 @@ impl Measure {
     /// What this tab's latest measurement repaired before its first trial.
     pub fn repaired(&self) -> Repairs {
         self.repaired.borrow().clone()
-    }
-
-    pub fn trace(&self) -> Trace {
-        self.trace.borrow().clone()
     }
 
     /// Obeys the note of an earlier build. The caller holds the lock of faults.

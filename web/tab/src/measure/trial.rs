@@ -79,11 +79,9 @@ impl Run<'_> {
                         );
                         spawn_local(async move {
                             let (is_acknowledged, now_ms) = (write.await.is_ok(), unix_ms());
-                            measure.trace.borrow_mut().answers.extend(
-                                trial
-                                    .borrow_mut()
-                                    .on_answer(now_ms, number, is_acknowledged),
-                            );
+                            trial
+                                .borrow_mut()
+                                .on_answer(now_ms, number, is_acknowledged);
                         });
                     }
                     (Output::Inject, Some(target)) => {
@@ -107,11 +105,6 @@ impl Run<'_> {
                     (_, None) => {}
                 }
             }
-            measure.trace.borrow_mut().advance(
-                now_ms,
-                trial.borrow().period(),
-                trial.borrow().faults(),
-            );
         }
         // Otherwise the fault could come after its undoing.
         match task {

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::state::AppState;
-use crate::app::openers::DiagramSwitch;
+use crate::app::openers::{DiagramSwitch, TimelineButton};
 use crate::cluster::logs::entry::Entry;
 use crate::cluster::time_bar::verdict::Findings;
 use crate::data::keys::recent::{KeyList, RecentKeys};
@@ -15,6 +15,7 @@ use crate::experiments::results::ResultList;
 use crate::lessons::guide::Guide;
 use crate::lessons::narrator::Narrator;
 use crate::lessons::puzzle::PuzzlePanel;
+use crate::state::navigation::Navigation;
 use crate::state::shown::entry::EntrySelection;
 use crate::state::shown::keys::KeySource;
 use crate::state::shown::marked::Marked;
@@ -41,6 +42,7 @@ pub fn Column(
         ..
     } = app;
     let (capabilities, virtual_time, ledger) = (shown.capabilities, live.virtual_time, live.ledger);
+    let navigation = Navigation::get();
     let list = KeyList::default();
     // Whether the visitor has begun to use the cluster.
     let has_begun = Memo::new(move |had| {
@@ -68,6 +70,7 @@ pub fn Column(
                         <aside class="guide only-results" aria-label="Results">
                             <ResultList results=controls.results player measuring />
                             <p class="hint">"Elections, members that stop answering, and writes without an answer will be listed here."</p>
+                            <TimelineButton shown />
                         </aside>
                     }
                 })}
@@ -80,11 +83,12 @@ pub fn Column(
                     list
                     requests
                     show_steps=move |index| {
+                        navigation.leave_timeline();
                         diagram.need();
                         selection.ask(index);
                     }
                 />
-                {capabilities.disks.then(|| view! { <Counter client shown ledger summary /> })}
+                {capabilities.disks.then(|| view! { <Counter client shown ledger summary rate=live.write_rate /> })}
                 <RecentKeys shown source=keys list />
                 <Verdict shown verdict=reports.verdict ledger />
             </div>

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::column::Column;
 use super::panels::Panels;
 use super::state::AppState;
-use crate::app::openers::{DiagramSwitch, Openers};
+use crate::app::openers::{DiagramSwitch, Openers, TimelineOpeners};
 use crate::cluster::controls::stop_time::StopTime;
 use crate::cluster::details::DetailsButton;
 use crate::cluster::diagram::Diagram;
@@ -15,6 +15,7 @@ use crate::cluster::map::Map;
 use crate::cluster::map::menu::MapForms;
 use crate::cluster::time_bar::View;
 use crate::cluster::time_bar::bar::TimeBar;
+use crate::cluster::timeline::{Sources, Timeline};
 use crate::experiments::endurance::Endurance;
 use crate::experiments::measure::Measuring;
 use crate::lessons::exercise;
@@ -56,8 +57,18 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
     // The paper's rules enlarge the map. It stays large, so that nothing moves while people compare the rules.
     let is_for_projector = Memo::new(move |was| was == Some(&true) || shown.is_paper.get());
     let navigation = Navigation::get();
+    let sources = Sources {
+        client,
+        player,
+        controls,
+        time,
+    };
+    let has_timeline = Memo::new(move |_| {
+        navigation.shows_timeline() && !shown.foreign.get() && live.endurance.read().is_none()
+    });
     let is_strip = Memo::new(move |_| {
         navigation.inspected_node().is_some()
+            || has_timeline.get()
             || navigation.panel() == Some(Panel::Measure)
             || live.endurance.read().is_some() && !shown.is_past()
     });
@@ -74,6 +85,7 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
             class:panel-below=move || navigation.panel().is_some_and(Panel::is_below_map)
             class:measure-open=move || navigation.panel() == Some(Panel::Measure)
             class:inside-open=move || navigation.inspected_node().is_some()
+            class:timeline-open=has_timeline
             on:pointerover=|event| mark_node(&event)
         >
             <Map shown controls details marked is_strip request=requests.shown action=below_map />
@@ -90,6 +102,9 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
                         </Logs>
                     }
                 })}
+            <Timeline sources is_open=has_timeline>
+                <TimelineOpeners shown diagram />
+            </Timeline>
             <Diagram player client selection details is_open=diagram.is_open />
             <Endurance client board=live.endurance lesson=guide.experiment />
             <Column app marked keys selection measuring diagram />
@@ -97,7 +112,7 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
                 {capabilities.disks.then(|| view! { <StopTime controls /> })}
             </TimeBar>
             <Show when=move || !shown.is_puzzle>
-                <Panels app keys measuring time />
+                <Panels app keys measuring sources />
             </Show>
         </main>
     }

@@ -1,4 +1,4 @@
-//! The buttons in the heading of the logs, which open the diagram of messages and the inside of a node.
+//! The buttons that switch between the views below the map: the logs, the timeline, the diagram of messages and the inside of a node.
 
 use leptos::prelude::*;
 
@@ -6,11 +6,13 @@ use crate::state::live::VirtualTime;
 use crate::state::navigation::Navigation;
 use crate::state::replay::Replay;
 use crate::state::shown::Shown;
+use crate::widgets::focus::{focus_first, is_shown};
 use crate::widgets::signal::set_if_changed;
 use crate::widgets::size::is_phone;
 use browser::web_storage;
 use model::protocol::storage_keys::session;
 use model::settings::Settings;
+use view_model::navigation::control::Control;
 
 #[derive(Clone, Copy, PartialEq)]
 enum State {
@@ -123,15 +125,8 @@ impl DiagramSwitch {
 #[component]
 pub fn Openers(shown: Shown, diagram: DiagramSwitch) -> impl IntoView {
     let navigation = Navigation::get();
-    let look_inside = move |_| {
-        let node = untrack(|| {
-            shown.status(|status| Some(status.node(status.leader).or(status.nodes.first())?.id))
-        });
-        if let Some(id) = node {
-            navigation.look_inside(id);
-        }
-    };
     view! {
+        <TimelineButton shown />
         <button
             type="button"
             data-testid="show-diagram"
@@ -146,9 +141,75 @@ pub fn Openers(shown: Shown, diagram: DiagramSwitch) -> impl IntoView {
             class="show-inside"
             data-testid="show-inside"
             hidden=move || !shown.has_inside()
-            on:click=look_inside
+            on:click=move |_| look_inside_leader(shown, navigation)
         >
             "Inside a node"
         </button>
+    }
+}
+
+/// The trace of another program has neither writes nor faults to draw.
+#[component]
+pub fn TimelineButton(shown: Shown) -> impl IntoView {
+    let navigation = Navigation::get();
+    view! {
+        <button
+            type="button"
+            data-testid=Control::ShowTimeline.test_id()
+            hidden=move || shown.is_puzzle || shown.foreign.get()
+            on:click=move |_| navigation.open_timeline()
+        >
+            "Timeline"
+        </button>
+    }
+}
+
+/// The same choice of views in the heading of the timeline.
+#[component]
+pub fn TimelineOpeners(shown: Shown, diagram: DiagramSwitch) -> impl IntoView {
+    let navigation = Navigation::get();
+    let has_logs = shown.capabilities.logs;
+    let show_messages = move |_| {
+        diagram.set(State::Chosen);
+        navigation.close_timeline();
+    };
+    // The button that has opened the timeline is hidden now.
+    request_animation_frame(|| {
+        if document()
+            .active_element()
+            .is_none_or(|element| !is_shown(&element) || element.tag_name() == "BODY")
+        {
+            focus_first(".timeline .openers button");
+        }
+    });
+    view! {
+        <div class="openers">
+            <button type="button" data-testid="close-timeline" on:click=move |_| navigation.close_timeline()>
+                {if has_logs { "Logs" } else { "Messages" }}
+            </button>
+            <button type="button" aria-expanded="true" on:click=move |_| navigation.close_timeline()>
+                "Timeline"
+            </button>
+            <button type="button" class="wide-only" hidden=!has_logs on:click=show_messages>
+                "Messages"
+            </button>
+            <button
+                type="button"
+                class="wide-only"
+                hidden=move || !shown.has_inside()
+                on:click=move |_| look_inside_leader(shown, navigation)
+            >
+                "Inside a node"
+            </button>
+        </div>
+    }
+}
+
+fn look_inside_leader(shown: Shown, navigation: Navigation) {
+    let node = untrack(|| {
+        shown.status(|status| Some(status.node(status.leader).or(status.nodes.first())?.id))
+    });
+    if let Some(id) = node {
+        navigation.look_inside(id);
     }
 }

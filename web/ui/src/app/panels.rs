@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::state::AppState;
-use crate::cluster::time_bar::View;
+use crate::cluster::timeline::Sources;
 use crate::data::write::counter::Counter;
 use crate::data::write::judge::History;
 use crate::experiments::measure::{Measure, Measuring};
@@ -22,7 +22,12 @@ use crate::state::shown::keys::KeySource;
 use view_model::navigation::panel::Panel;
 
 #[component]
-pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) -> impl IntoView {
+pub fn Panels(
+    app: AppState,
+    keys: KeySource,
+    measuring: Measuring,
+    sources: Sources,
+) -> impl IntoView {
     let AppState {
         client,
         live,
@@ -47,8 +52,8 @@ pub fn Panels(app: AppState, keys: KeySource, measuring: Measuring, time: View) 
             Panel::Inspect => return view! { <Inspect client player controls keys /> }.into_any(),
             Panel::Measure => {
                 return view! {
-                    <Measure measuring player time speed=reports.measured ledger=live.ledger>
-                        <Counter client shown ledger=live.ledger summary />
+                    <Measure measuring sources speed=reports.measured ledger=live.ledger>
+                        <Counter client shown ledger=live.ledger summary rate=live.write_rate />
                     </Measure>
                 }
                 .into_any();

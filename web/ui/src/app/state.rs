@@ -10,6 +10,7 @@ use crate::lessons::guide::GuideState;
 use crate::panels::room;
 use crate::state::live;
 use crate::state::live::{Client, Live, Reports, updates};
+use crate::state::load_form::LoadForm;
 use crate::state::navigation::Navigation;
 use crate::state::results::Results;
 use crate::state::shown::Shown;
@@ -62,6 +63,8 @@ impl AppState {
         live::commands::follow(client, live);
         live::archive::follow(client, live);
         Navigation::provide(client, live, player, guide.lesson());
+        // Without trials, *Measure* has nothing else to show.
+        LoadForm::provide(!client.capabilities().disks);
         let has_no_cluster = RwSignal::new(false);
         spawn_local(async move {
             has_no_cluster.try_set(client.cluster().page.ready().await.is_err());

@@ -70,6 +70,9 @@ extern "C" {
 
     #[wasm_bindgen(js_name = file, catch)]
     fn svg_file(frames: &Array) -> Result<JsValue, JsValue>;
+
+    #[wasm_bindgen(js_name = png, catch)]
+    async fn png_file(svg: &str) -> Result<JsValue, JsValue>;
 }
 
 /// A copy of views as the screen shows them, for an SVG file. Several frames become an animation.
@@ -84,9 +87,7 @@ impl Picture {
     /// # Errors
     /// Why its script couldn't be loaded.
     pub async fn new(selector: &'static str) -> Result<Self, ApiError> {
-        if Reflect::has(&window(), &"tabraftPicture".into()) != Ok(true) {
-            load_script("picture.js").await.map_err(not_saved)?;
-        }
+        load_picture_script().await?;
         Ok(Self {
             selector,
             frames: Array::new(),
@@ -108,6 +109,27 @@ impl Picture {
     pub fn save(&self) -> Result<String, ApiError> {
         save_text("tabraft.svg", svg_file(&self.frames).map_err(not_saved)?)
     }
+}
+
+async fn load_picture_script() -> Result<(), ApiError> {
+    if Reflect::has(&window(), &"tabraftPicture".into()) != Ok(true) {
+        load_script("picture.js").await.map_err(not_saved)?;
+    }
+    Ok(())
+}
+
+/// Saves the text of an SVG file as a PNG file.
+///
+/// # Errors
+/// Why the browser doesn't draw or save it.
+pub async fn save_png(file_name: &str, svg: &str) -> Result<String, ApiError> {
+    load_picture_script().await?;
+    let blob = png_file(svg)
+        .await
+        .and_then(JsCast::dyn_into)
+        .map_err(not_saved)?;
+    download(&blob, file_name)?;
+    Ok(format!("Saved as {file_name}."))
 }
 
 pub fn save_text(file_name: &str, text: impl Into<JsValue>) -> Result<String, ApiError> {

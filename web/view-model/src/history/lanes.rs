@@ -144,6 +144,13 @@ impl Lanes {
             .map(|(_, links)| links)
     }
 
+    /// When the faulty links changed between two moments.
+    pub fn link_changes_ms(&self, from_ms: f64, to_ms: f64) -> impl Iterator<Item = f64> {
+        let first = self.links.partition_point(|(at_ms, _)| *at_ms <= from_ms);
+        let later = self.links.range(first..).map(|(at_ms, _)| *at_ms);
+        later.take_while(move |at_ms| *at_ms < to_ms)
+    }
+
     /// The last epoch of a node, unless it is known to have ended.
     pub fn running_epoch(&self, node: u64) -> Option<u64> {
         let last = self.nodes.get(&node)?.back()?;

@@ -6,7 +6,6 @@ use crate::text::figures::{count, grouped, seconds};
 use model::experiments::fault::{Failure, Fault, Who};
 use model::experiments::measure::plan::Question;
 use model::experiments::measure::row::{Discarded, Election, Outcome, Row};
-use model::experiments::measure::trace::Period;
 use model::label;
 use model::settings::{ALL, Behaviour, Setting, Settings};
 
@@ -80,27 +79,6 @@ pub fn subjects(rows: &[Row]) -> impl Iterator<Item = &Row> {
     rows.iter().skip(usize::from(
         rows.len() > 1 && rows[0].failure.fault == Fault::None,
     ))
-}
-
-/// Labels the time for which a node has a fault. It follows the node's name, if there is one.
-pub fn state(
-    &Period {
-        fault, loss_pct, ..
-    }: &Period,
-) -> String {
-    let state = match fault {
-        Fault::None if loss_pct > 0.0 => return format!("{loss_pct} % loss"),
-        Fault::None => return "no fault".to_owned(),
-        Fault::Crash | Fault::Stop | Fault::ClosedTab => "down",
-        Fault::Pause => "paused",
-        Fault::Cut => "cut off",
-        Fault::Deaf => "can't receive",
-        Fault::Link => "link cut",
-        Fault::Flap => "flapping",
-        Fault::SlowDisk => "slow disk",
-        Fault::HungDisk => "hung disk",
-    };
-    state.to_owned()
 }
 
 pub fn title(row: &Row) -> String {

@@ -44,13 +44,14 @@ pub enum Control {
     PrefixField,
     OpenRun,
     ShowNode,
+    ShowTimeline,
     StoryNode(u64),
     /// A test id that an experiment names, and that no view needs to know.
     Other(String),
 }
 
 /// The controls whose test ids have no number, except for the buttons of panels.
-const PLAIN: [Control; 13] = [
+const PLAIN: [Control; 14] = [
     Control::ClusterMenu,
     Control::HelpMenu,
     Control::BarMenu,
@@ -64,6 +65,7 @@ const PLAIN: [Control; 13] = [
     Control::PrefixField,
     Control::OpenRun,
     Control::ShowNode,
+    Control::ShowTimeline,
 ];
 
 /// The controls whose test ids end in their only number.
@@ -120,6 +122,7 @@ impl Control {
             Self::PrefixField => ("prefix", None),
             Self::OpenRun => ("open-run", None),
             Self::ShowNode => ("show-node", None),
+            Self::ShowTimeline => ("show-timeline", None),
             Self::StoryNode(node) => ("story-node", Some(node)),
             Self::Other(test_id) => (test_id.as_str(), None),
         };

@@ -121,6 +121,14 @@ impl Navigation {
         self.open.inspected_node
     }
 
+    /// Whether the timeline is in the place of the logs. It makes way for whatever else needs that room, and then returns.
+    pub fn shows_timeline(&self) -> bool {
+        self.open.has_timeline
+            && self.open.inspected_node.is_none()
+            && !self.open.panel.is_some_and(Panel::is_below_map)
+            && !self.facts.moment.is_scene
+    }
+
     /// The controls that the current step of a lesson refers to.
     pub fn highlighted(&self) -> &[Control] {
         &self.facts.lesson.highlighted

@@ -1,4 +1,4 @@
-//! What lies over the page: at most one menu, one panel and the inside of one node.
+//! What lies over the page: at most one menu, one panel, the inside of one node, and the timeline.
 
 use super::control::Control;
 use super::page::Facts;
@@ -11,6 +11,8 @@ pub enum Layer {
     Panel(Panel),
     /// The memory and the disk of this node.
     Inside(u64),
+    /// It takes the place of the logs. Escape leaves it open.
+    Timeline,
 }
 
 /// A menu or a small form that opens beside its button.
@@ -50,6 +52,7 @@ impl Layer {
         match self {
             Self::Panel(panel) => Control::PanelButton(panel),
             Self::Inside(id) => Control::LookInside(id),
+            Self::Timeline => Control::ShowTimeline,
             Self::Menu(Menu::Node(id)) => Control::NodeCard(id),
             Self::Menu(Menu::Row(id) | Menu::NodeView(id)) => Control::MoreActions(id),
             Self::Menu(Menu::Link(one, other)) => Control::Link(one, other),
@@ -68,7 +71,7 @@ impl Layer {
     pub(super) fn needs_present(self) -> bool {
         !matches!(
             self,
-            Self::Panel(_) | Self::Menu(Menu::Message(_) | Menu::Help)
+            Self::Panel(_) | Self::Timeline | Self::Menu(Menu::Message(_) | Menu::Help)
         )
     }
 }
@@ -78,6 +81,7 @@ pub(super) struct Open {
     pub menu: Option<Menu>,
     pub panel: Option<Panel>,
     pub inspected_node: Option<u64>,
+    pub has_timeline: bool,
 }
 
 impl Open {
@@ -86,6 +90,7 @@ impl Open {
             Layer::Menu(menu) => self.menu == Some(menu),
             Layer::Panel(panel) => self.panel == Some(panel),
             Layer::Inside(id) => self.inspected_node == Some(id),
+            Layer::Timeline => self.has_timeline,
         }
     }
 
@@ -99,6 +104,10 @@ impl Open {
                 // Both need the room below the map.
                 self.panel.take_if(|panel| panel.is_below_map());
             }
+            Layer::Timeline => {
+                (self.has_timeline, self.inspected_node) = (true, None);
+                self.panel.take_if(|panel| panel.is_below_map());
+            }
         }
     }
 
@@ -109,6 +118,7 @@ impl Open {
             Layer::Menu(_) => self.menu = None,
             Layer::Panel(_) => self.panel = None,
             Layer::Inside(_) => self.inspected_node = None,
+            Layer::Timeline => self.has_timeline = false,
         }
     }
 
@@ -132,6 +142,11 @@ impl Open {
         // A panel would cover the saved run.
         if now.runs_opened != before.runs_opened {
             self.panel = None;
+        }
+        // A lesson's steps refer to the logs and the links.
+        if now.lesson.highlighted != before.lesson.highlighted && !now.lesson.highlighted.is_empty()
+        {
+            self.has_timeline = false;
         }
         // The step that asked for a setting is done, and the panel would cover the next step.
         let asks_for_setting = |facts: &Facts| {

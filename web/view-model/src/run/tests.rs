@@ -17,6 +17,7 @@ use crate::results::{Input, Results};
 use crate::text::time::seconds;
 use crate::time_bar::axis::{Span, Zoom};
 use crate::time_bar::picture::{self, Picture};
+use crate::timeline::{self, Timeline};
 use model::LinkFault;
 use model::recording::command::Command;
 use model::recording::event::Occurrence;
@@ -151,6 +152,17 @@ fn draw(run: &Run) {
                 seconds,
             ));
             drop(picture::words(&run.history, at));
+            let span = Span {
+                from_ms: at,
+                to_ms: to,
+            };
+            let timeline = Timeline::new(&run.history, &[], span);
+            drop(timeline::svg::draw(
+                &timeline,
+                (900.0, 400.0),
+                None,
+                seconds,
+            ));
             let view = View {
                 history: &run.history,
                 lanes: &[1, 2, 3],

@@ -1,5 +1,7 @@
 //! What the bar for time shows of each node: when it led, and what happened to it.
 
+use std::collections::BTreeSet;
+
 use super::axis::Span;
 use crate::history::History;
 use crate::history::lanes::Known;
@@ -17,11 +19,14 @@ pub enum Phase {
     Leads {
         term: u64,
     },
-    /// It is a candidate, or asks whether it could win.
+    /// It is a candidate.
     Asks {
         term: u64,
     },
+    /// It asks whether it could win, without raising its term.
+    PreVotes,
     Runs,
+    Learns,
     Paused,
     Stopped,
     Failed,
@@ -53,9 +58,35 @@ impl Phase {
             (State::Stopped, _) => Self::Stopped,
             (State::Failed, _) => Self::Failed,
             (State::Running, Role::Leader) => Self::Leads { term },
-            (State::Running, Role::Candidate | Role::Precandidate) => Self::Asks { term },
-            (State::Running, Role::Follower | Role::Learner | Role::Unknown) => Self::Runs,
+            (State::Running, Role::Candidate) => Self::Asks { term },
+            (State::Running, Role::Precandidate) => Self::PreVotes,
+            (State::Running, Role::Learner) => Self::Learns,
+            (State::Running, Role::Follower | Role::Unknown) => Self::Runs,
         }
+    }
+}
+
+/// A time during which something stayed the same, in Unix milliseconds.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Stretch<T> {
+    pub what: T,
+    pub from_ms: f64,
+    pub to_ms: f64,
+}
+
+impl<T: PartialEq> Stretch<T> {
+    /// Joins equal neighbours that touch, and leaves out stretches without a length.
+    pub fn joined(stretches: impl Iterator<Item = Self>) -> Vec<Self> {
+        let mut joined = Vec::<Self>::new();
+        for next in stretches.filter(|next| next.from_ms < next.to_ms) {
+            match joined.last_mut() {
+                Some(last) if last.to_ms == next.from_ms && last.what == next.what => {
+                    last.to_ms = next.to_ms
+                }
+                _ => joined.push(next),
+            }
+        }
+        joined
     }
 }
 
@@ -88,86 +119,85 @@ pub struct Row {
 
 /// A row for the cluster and one for each node known in the span, by id.
 pub fn rows(history: &History, span: Span, time: FormatTime) -> Vec<Row> {
-    let held: Vec<_> = history.between(span.from_ms, span.to_ms).collect();
-    let mut ids: Vec<u64> = held
-        .iter()
-        .flat_map(|(sample, ..)| sample.nodes.iter().map(|n| n.id))
-        .collect();
-    ids.push(0);
-    ids.sort_unstable();
-    ids.dedup();
-    let (lanes, marks) = (
-        &history.points.lanes,
-        history.all_marks(span.from_ms, span.to_ms),
-    );
-    ids.into_iter()
-        .map(|id| {
-            let mut phases = Vec::new();
-            for &(sample, mut from_ms, to_ms) in &held {
-                let sampled = sample.node(id).and_then(Phase::from_node);
-                let known = lanes
-                    .at(id, from_ms)
-                    .filter(|known| !known.is_gap && !history.infers_points);
-                let sampled_turn = sample.node(id).map(|node| node.as_of.turn);
-                let known = known.filter(|known| Some(known.position) >= sampled_turn);
-                let mut phase = known.and_then(Phase::from_points).or(sampled);
-                for next in lanes
-                    .after(id, from_ms)
-                    .take_while(|next| next.at_ms < to_ms)
-                {
-                    let next_phase = Phase::from_points(next).or(sampled);
-                    if next_phase != phase {
-                        phases.push((phase, from_ms, next.at_ms));
-                        (phase, from_ms) = (next_phase, next.at_ms);
-                    }
-                }
-                phases.push((phase, from_ms, to_ms));
-            }
-            let bands = joined(phases.into_iter(), span);
-            let own = marks
-                .iter()
-                // Pauses are drawn as bands.
-                .filter(|m| m.node == id && m.kind != MarkKind::Paused);
-            let marks = placed(own, span, time);
-
-            Row { id, bands, marks }
-        })
+    let marks = history.all_marks(span.from_ms, span.to_ms);
+    let row = |id| {
+        // Pauses are drawn as bands.
+        let own = marks
+            .iter()
+            .filter(|mark| mark.node == id && mark.kind != MarkKind::Paused);
+        Row {
+            id,
+            bands: visible(&phases(history, id, span), span),
+            marks: placed(own, span, time),
+        }
+    };
+    [0].into_iter()
+        .chain(node_ids(history, span))
+        .map(row)
         .collect()
 }
 
-/// Merges equal neighbours into one band. A band that is too narrow to see becomes part of the one
-/// before it.
-fn joined<T: Copy + PartialEq>(
-    parts: impl Iterator<Item = (Option<T>, f64, f64)>,
-    span: Span,
-) -> Vec<Band<T>> {
-    let bands = parts.filter_map(|(what, from_ms, to_ms)| {
-        let (left, right) = (span.at(from_ms), span.at(to_ms));
-        let what = what.filter(|_| right > left)?;
-        let width = right - left;
-        Some(Band { what, left, width })
-    });
-    let same = merged(bands, |a, b| a.what == b.what);
-    merged(same.into_iter(), |a, b| {
-        a.what == b.what || b.width < NARROW
-    })
+/// The nodes that are known in a span, ascending.
+pub fn node_ids(history: &History, span: Span) -> BTreeSet<u64> {
+    let samples = history.between(span.from_ms, span.to_ms);
+    let ids = samples.flat_map(|(sample, ..)| sample.nodes.iter().map(|node| node.id));
+    ids.filter(|id| *id != 0).collect()
 }
 
-/// Merges each band into the one before it if they touch and `one` returns true.
-fn merged<T>(
-    bands: impl Iterator<Item = Band<T>>,
-    one: impl Fn(&Band<T>, &Band<T>) -> bool,
-) -> Vec<Band<T>> {
-    let mut merged = Vec::<Band<T>>::new();
-    for band in bands {
-        match merged.last_mut() {
-            Some(last) if band.left - (last.left + last.width) < 1e-6 && one(last, &band) => {
-                last.width = band.left + band.width - last.left;
+/// The states that a node went through. Recorded events give the exact times, and the samples fill the gaps.
+pub fn phases(history: &History, id: u64, span: Span) -> Vec<Stretch<Phase>> {
+    let lanes = &history.points.lanes;
+    let mut phases = Vec::new();
+    let mut add = |phase: Option<Phase>, from_ms, to_ms| {
+        phases.extend(phase.map(|what| Stretch {
+            what,
+            from_ms,
+            to_ms,
+        }));
+    };
+    for (sample, mut from_ms, to_ms) in history.between(span.from_ms, span.to_ms) {
+        let sampled = sample.node(id).and_then(Phase::from_node);
+        let known = lanes
+            .at(id, from_ms)
+            .filter(|known| !known.is_gap && !history.infers_points);
+        let sampled_turn = sample.node(id).map(|node| node.as_of.turn);
+        let known = known.filter(|known| Some(known.position) >= sampled_turn);
+        let mut phase = known.and_then(Phase::from_points).or(sampled);
+        for next in lanes
+            .after(id, from_ms)
+            .take_while(|next| next.at_ms < to_ms)
+        {
+            let next_phase = Phase::from_points(next).or(sampled);
+            if next_phase != phase {
+                add(phase, from_ms, next.at_ms);
+                (phase, from_ms) = (next_phase, next.at_ms);
             }
-            _ => merged.push(band),
+        }
+        add(phase, from_ms, to_ms);
+    }
+    Stretch::joined(phases.into_iter())
+}
+
+/// A band that is too narrow to see becomes part of the one before it.
+fn visible<T: Copy + PartialEq>(phases: &[Stretch<T>], span: Span) -> Vec<Band<T>> {
+    let mut bands = Vec::<Band<T>>::new();
+    for phase in phases {
+        let (left, right) = (span.at(phase.from_ms), span.at(phase.to_ms));
+        match bands.last_mut() {
+            Some(last)
+                if left - (last.left + last.width) < 1e-6
+                    && (last.what == phase.what || right - left < NARROW) =>
+            {
+                last.width = right - last.left;
+            }
+            _ => bands.push(Band {
+                what: phase.what,
+                left,
+                width: right - left,
+            }),
         }
     }
-    merged
+    bands
 }
 
 fn placed<'a>(marks: impl Iterator<Item = &'a Mark>, span: Span, time: FormatTime) -> Vec<Placed> {

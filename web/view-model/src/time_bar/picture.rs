@@ -2,7 +2,6 @@
 
 use super::axis::{Span, Zoom};
 use super::bands::{self, Row};
-use super::charts::Charts;
 use crate::history::History;
 use crate::text::figures;
 use crate::text::node_names::name;
@@ -14,10 +13,7 @@ pub struct Picture {
     pub span: Span,
     /// When recording began, in milliseconds since the Unix epoch, or `None` before that.
     pub first_ms: Option<f64>,
-    /// The moments whose times are on the axis, in milliseconds since the Unix epoch.
-    pub ticks: Vec<f64>,
     pub rows: Vec<Row>,
-    pub charts: Charts,
 }
 
 impl Picture {
@@ -46,9 +42,7 @@ impl Picture {
         Self {
             span,
             first_ms,
-            ticks: span.ticks(),
             rows: bands::rows(history, span, time),
-            charts: Charts::new(history.rates.between(span.from_ms, span.to_ms), span),
         }
     }
 }
@@ -169,7 +163,5 @@ mod tests {
             seconds,
         );
         assert_eq!((empty.first_ms, empty.rows.len()), (None, 1));
-
-        assert_eq!(empty.charts, Charts::default());
     }
 }

@@ -195,7 +195,7 @@ pub fn check_past(truth: &Truth, history: &History, is_whole: bool) -> Result<()
 }
 
 /// What a node was from the end of one turn until another begins.
-fn facts_between(truth: &Truth, id: u64, from: Option<Turn>, to: Option<Turn>) -> &[Fact] {
+pub fn facts_between(truth: &Truth, id: u64, from: Option<Turn>, to: Option<Turn>) -> &[Fact] {
     let facts = &truth.facts[&id];
     let first = facts
         .partition_point(|fact| Some(fact.turn) <= from)

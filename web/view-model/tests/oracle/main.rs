@@ -17,6 +17,7 @@ mod page;
 mod replays;
 mod results;
 mod status_line;
+mod timeline;
 mod truth;
 
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -72,6 +73,7 @@ fn check_with(seed: u64, is_paper: bool) -> Result<(), String> {
         _ => &cluster.pages[0].history,
     };
     claims::check_past(&cluster.truth, history, seed % 4 != 1)?;
+    timeline::check_lanes(&cluster.truth, history)?;
     drawing::check(history, &mut cluster.rng)
 }
 

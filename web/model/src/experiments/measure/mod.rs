@@ -6,7 +6,6 @@ pub mod plan;
 pub mod repairs;
 pub mod row;
 pub mod temporary_keys;
-pub mod trace;
 pub mod trial;
 pub mod undo;
 

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use super::conditions::Conditions;
 use super::plan::Question;
 use super::row::{Discarded, Outcome, Row};
-use super::trace::Trace;
 use super::trial::{Observed, Output, Trial};
 use crate::experiments::fault::{Failure, Fault, Target, Who};
 use crate::experiments::set_up::SetUp;
@@ -295,29 +294,6 @@ fn a_disturbed_trial_does_not_count() {
         [None, Some(Discarded::LateTimer), disturbed, disturbed, None]
     );
     assert_eq!(row(&worlds).median_wait_ms, Some(500));
-}
-
-#[test]
-fn a_period_ends_with_its_fault_and_not_with_its_trial() {
-    let by_hand = |repair_ms| {
-        World::new(None, 50).run(|world, now, _| match now {
-            500 => world.end(now, 1),
-            _ if now == repair_ms => world.repair(now),
-            _ => {}
-        })
-    };
-    assert_eq!(by_hand(900).trial.period().unwrap().to_ms, Some(900.0));
-
-    let (mut trace, trial) = (Trace::default(), by_hand(FOREVER).trial);
-    trace.advance(3_000.0, trial.period(), trial.faults());
-    trace.advance(8_000.0, None, trial.faults());
-    trace.advance(8_020.0, None, &BTreeMap::new());
-    trace.advance(9_000.0, None, trial.faults());
-    let periods = trace
-        .periods
-        .iter()
-        .map(|period| (period.from_ms, period.to_ms));
-    assert_eq!(Vec::from_iter(periods), [(500.0, Some(8_000.0))]);
 }
 
 #[test]

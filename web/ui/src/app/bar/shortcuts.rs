@@ -30,6 +30,9 @@ fn focus_target(shown: Shown, navigation: Navigation, target: Target) {
     if matches!(target, Target::Lab(_)) {
         navigation.leave_panel();
     }
+    if matches!(target, Target::Lab("#log-cursor" | "#diagram-cursor")) {
+        navigation.leave_timeline();
+    }
     let selector = match target {
         Target::Lab(selector) | Target::Panel(selector) => selector,
         Target::NextNode => &next_card(shown),

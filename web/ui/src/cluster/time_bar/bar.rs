@@ -5,11 +5,10 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use super::View;
-use super::charts::percent;
 use super::runs::{ContinueHere, RunChoice};
 use super::scrub::{SLIDER, Scrub};
 use super::transport::Transport;
+use super::{View, percent};
 use crate::state::live::{Client, VirtualTime};
 use crate::state::replay::Replay;
 use crate::state::shown::player::Player;

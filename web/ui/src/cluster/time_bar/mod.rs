@@ -1,13 +1,11 @@
-//! Time: the bar at the foot of the page, and the timeline of writes under *Measure*. A person can
-//! choose a moment, and the other views then show it.
+//! The time bar at the foot of the page. A person can choose a moment, and the other views then show it.
 //!
 //! - [`bar`] is that bar, with the buttons of [`transport`] and the [`runs`] of a simulated cluster.
-//!   [`scrub`] lets people choose a moment, also in the [`charts`].
+//!   [`scrub`] lets people choose a moment.
 //! - [`run_bar`] is shown while a saved run is open. [`verdict`] is for the runs of other programs.
 //! - [`events`] lists the events.
 
 pub mod bar;
-mod charts;
 pub mod events;
 pub mod run_bar;
 mod runs;
@@ -17,20 +15,14 @@ pub mod verdict;
 
 use std::time::Duration;
 
-use leptos::html;
 use leptos::prelude::*;
 
-use self::charts::{Bands, Charts, Times, WriteDots};
-use self::scrub::Pointer;
 use crate::state::live::Live;
 use crate::state::shown::player::Player;
 use crate::widgets::signal::set_if_changed;
 use crate::widgets::time::time_of_day;
-use crate::widgets::visibility::in_sight;
 use browser::clock;
 use view_model::time_bar::axis::Zoom;
-use view_model::time_bar::dots::Dots;
-use view_model::time_bar::faults;
 use view_model::time_bar::picture::Picture;
 
 /// Minimum time between two redraws, unless a person does something.
@@ -103,8 +95,11 @@ impl View {
             has_news.set_value(true);
         });
         let tick = move || {
-            // While the past is shown, the timeline stands still.
+            // While the past is shown, the picture stands still.
             let stands = untrack(|| player.shown.is_past());
+            if clock::ticking_ms() < live.rests_until_ms.get_value() {
+                return;
+            }
             let span = picture.with_untracked(|p| p.span);
             let least_ms = match (live.busy.get_untracked(), has_news.get_value()) {
                 (true, _) => DRAW_EVERY_BUSY_MS,
@@ -127,86 +122,7 @@ impl View {
     }
 }
 
-/// While there are `dots` of trials, it shows those.
-#[component]
-pub fn Timeline(player: Player, time: View, dots: RwSignal<Option<Dots>>) -> impl IntoView {
-    let zoom = time.zoom;
-    // Drawn only while it is in view.
-    let panel = NodeRef::<html::Section>::new();
-    let seen = in_sight(panel);
-    let picture = RwSignal::new(Picture::default());
-    let (wants_dots, has_trials) = (
-        RwSignal::new(true),
-        Memo::new(move |_| dots.read().is_some()),
-    );
-    Effect::new(move |_| {
-        has_trials.track();
-        wants_dots.set(true);
-    });
-    let has_dots = Memo::new(move |_| has_trials.get() && wants_dots.get());
-    Effect::new(move |_| {
-        if seen.get() && !has_dots.get() {
-            picture.set(time.picture.get());
-        }
-    });
-    let bands = Memo::new(move |_| {
-        let span = picture.read().span;
-        faults::bands(
-            &player.history(|history| faults::recorded(history, span)),
-            span,
-        )
-    });
-    view! {
-        <section class="timeline" aria-labelledby="timeline-title" node_ref=panel>
-            <div class="head">
-                <h3 id="timeline-title">
-                    {move || if has_dots.get() { "Each write's latency" } else { "This page's writes" }}
-                </h3>
-                <span class="count" hidden=move || !has_dots.get()>
-                    "one dot per write, last 15 s"
-                </span>
-                <div class="zooms" role="group" aria-label="Visible time span">
-                    <button
-                        type="button"
-                        hidden=move || !has_trials.get()
-                        aria-pressed=move || has_dots.get().to_string()
-                        on:click=move |_| wants_dots.set(true)
-                    >
-                        "Trials"
-                    </button>
-                    {Zoom::ALL
-                        .map(|it| {
-                            view! {
-                                <button
-                                    type="button"
-                                    data-testid=it.hook()
-                                    on:click=move |_| {
-                                        wants_dots.set(false);
-                                        zoom.set(it);
-                                    }
-                                    aria-pressed=move || (zoom.get() == it && !has_dots.get()).to_string()
-                                >
-                                    {it.label()}
-                                </button>
-                            }
-                        })
-                        .collect_view()}
-                </div>
-            </div>
-            <Show when=move || has_dots.get()>
-                <WriteDots dots />
-            </Show>
-            <div
-                class="plot"
-                hidden=has_dots
-                style=("--label-lines", move || faults::label_lines(&bands.read()).max(1).to_string())
-            >
-                <Bands bands />
-                <Charts picture />
-                <Times picture />
-                <Pointer player picture />
-            </div>
-
-        </section>
-    }
+/// As a CSS value.
+fn percent(part: f64) -> String {
+    format!("{part:.3}%")
 }

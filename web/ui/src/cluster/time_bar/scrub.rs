@@ -1,10 +1,10 @@
-//! Chooses a moment by pointer or keys: in the time bar, or anywhere in the timeline.
+//! Chooses a moment by pointer or keys in the time bar.
 
 use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::{KeyboardEvent, PointerEvent};
 
-use super::charts::percent;
+use super::percent;
 use crate::state::shown::player::Player;
 use crate::widgets::input::{capture_pointer, has_modifier};
 use crate::widgets::swipe::own_swipes;
@@ -163,45 +163,6 @@ fn Moments(player: Player, picture: RwSignal<Picture>, drag: Drag) -> impl IntoV
             {move || drag.pointed.get().map(|at| view! { <i class="pointed" style:left=line(at)></i> })}
             {move || player.shown.past_ms().map(|at| view! { <i class="moment" style:left=line(at)></i> })}
         </div>
-    }
-}
-
-/// Lets people choose a moment in the whole plot. The time bar's slider does the same with keys.
-#[component]
-pub fn Pointer(player: Player, picture: RwSignal<Picture>) -> impl IntoView {
-    let drag = Drag::new(player, picture);
-    let grid = move || {
-        picture.with(|p| {
-            let ticks = p.ticks.iter().map(|at| percent(p.span.at(*at)));
-            ticks
-                .map(|left| view! { <i class="tick" style:left=left></i> })
-                .collect_view()
-        })
-    };
-    view! {
-        <div
-            class="scrub"
-            aria-hidden="true"
-            node_ref=drag.area
-            use:own_swipes
-            on:pointerdown=move |event| drag.press(&event)
-            on:pointermove=move |event| drag.point(&event)
-            on:pointerup=move |event| drag.release(&event)
-            on:pointercancel=move |_| drag.end()
-            on:pointerleave=move |_| drag.pointed.set(None)
-        >
-            {grid}
-        </div>
-        <Moments player picture drag />
-        <p class="told" data-testid="timeline-told">
-            {move || match drag.pointed.get().or_else(|| player.shown.past_ms()) {
-                Some(at) => {
-                    let words = player.history(|h| picture::words(h, at));
-                    format!("{}: {words}.", time_of_day(at))
-                }
-                None => "Click or drag to look back.".to_owned(),
-            }}
-        </p>
     }
 }
 

@@ -1,11 +1,13 @@
-//! *Keep writing*: its switch, a bar for each second, and how many writes were committed or lost.
+//! *Keep writing*: its switch, its rate, a bar for each second, and how many writes were committed or lost.
 
 use leptos::prelude::*;
 
 use crate::state::live::Client;
+use crate::state::load_form::LoadForm;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use model::experiments::ledger::{Ledger, Outcome};
+use model::experiments::write_rate::WriteRate;
 use model::label;
 use view_model::counter::{Doubt, Verdict, bars, details, remark, total};
 use view_model::summary::{Help, Summary};
@@ -16,6 +18,9 @@ pub fn Counter(
     shown: Shown,
     ledger: RwSignal<Ledger>,
     summary: Memo<Summary>,
+    /// Without it, the counter offers no choice of a rate.
+    #[prop(optional)]
+    rate: Option<RwSignal<WriteRate>>,
 ) -> impl IntoView {
     let action = ActionStatus::passing();
     let is_on = Memo::new(move |_| ledger.read().is_on);
@@ -80,6 +85,7 @@ pub fn Counter(
             >
                 {label!(keep_writing)}
             </button>
+            {move || rate.filter(|_| is_on.get()).map(|rate| view! { <Rate client rate /> })}
             <Show when=move || { is_on.get() || !ledger.read().periods.is_empty() || ledger.read().saved > 0 }>
                 <button
                     class=move || format!("bare total {}", tone())
@@ -102,5 +108,39 @@ pub fn Counter(
             </Show>
             <ActionMessage action />
         </div>
+    }
+}
+
+/// The last choice leads to the load generator, which writes far faster.
+#[component]
+fn Rate(client: Client, rate: RwSignal<WriteRate>) -> impl IntoView {
+    let load_form = LoadForm::get();
+    let choose = move |event| {
+        let value = event_target_value(&event);
+        let chosen = WriteRate::ALL
+            .into_iter()
+            .find(|rate| rate.per_second().to_string() == value);
+        match chosen.zip(client.cluster().kind.control()) {
+            Some((chosen, control)) => control.counter.set_rate(chosen),
+            None => {
+                // The field shows the rate in force again.
+                rate.notify();
+                load_form.open();
+            }
+        }
+    };
+    let option = |rate: WriteRate| {
+        view! { <option value=rate.per_second()>{format!("{} per second", rate.per_second())}</option> }
+    };
+    view! {
+        <select
+            aria-label="Rate of writes"
+            data-testid="write-rate"
+            prop:value=move || rate.get().per_second().to_string()
+            on:change=choose
+        >
+            {WriteRate::ALL.map(option)}
+            <option value="load">"More…"</option>
+        </select>
     }
 }

@@ -1,24 +1,22 @@
-//! *Measure*: the [`form`] that starts trials, the chart, the [`results`] with a [`table`] for each run, and one [`trial`] in detail.
+//! *Measure*: the [`form`] that starts trials, the timeline, the [`results`] with a [`table`] for each run, and one [`trial`] in detail.
 
 mod form;
 mod results;
 mod table;
 mod trial;
 
-use std::time::Duration;
-
 use leptos::prelude::*;
 
 use self::form::Form;
 use self::results::Results;
 use crate::cluster::controls::Controls;
-use crate::cluster::time_bar::{Timeline, View};
+use crate::cluster::timeline::{Sources, Timeline};
 use crate::experiments::load::Load;
 use crate::experiments::load::speed::Speed;
 use crate::panels::frame::PanelFrame;
 use crate::state::live::{Client, Live};
+use crate::state::load_form::LoadForm;
 use crate::state::navigation::Navigation;
-use crate::state::shown::player::Player;
 use crate::widgets::action::ActionStatus;
 use model::api::speed;
 use model::experiments::fault::Fault;
@@ -29,10 +27,7 @@ use model::experiments::set_up::SetUp;
 use tab::measure::Progress;
 use view_model::measure::{repairs, words};
 use view_model::navigation::panel::Panel;
-use view_model::time_bar::dots::Dots;
-
-/// Drawing takes time from the writes that are measured.
-const DRAW_EVERY: Duration = Duration::from_millis(500);
+use view_model::time_bar::axis::Zoom;
 
 /// Starts measurements. Cheap to copy.
 #[derive(Clone, Copy)]
@@ -132,8 +127,7 @@ impl Measuring {
 #[component]
 pub fn Measure(
     measuring: Measuring,
-    player: Player,
-    time: View,
+    sources: Sources,
     speed: RwSignal<Option<(speed::Load, speed::Figures)>>,
     ledger: RwSignal<Ledger>,
     children: ChildrenFn,
@@ -143,38 +137,17 @@ pub fn Measure(
             client, navigation, ..
         },
         shown,
-    ) = (measuring, player.shown);
+    ) = (measuring, sources.player.shown);
     let has_trials = shown.capabilities.disks;
     let is_open = Memo::new(move |_| navigation.panel() == Some(Panel::Measure));
     let is_behind_replay = move || navigation.panel_behind_replay() == Some(Panel::Measure);
-    let (dots, has_load) = (RwSignal::new(None), RwSignal::new(!has_trials));
-    let draws = Memo::new(move |_| is_open.get() && shown.is_visible.get() && measuring.runs());
-    Effect::new(move |drew: Option<bool>| {
-        let draw = move || {
-            dots.set(
-                Some(client.cluster().measure.trace())
-                    .filter(|trace| trace.now_ms > 0.0)
-                    .as_ref()
-                    .map(Dots::new),
-            )
-        };
-        if draws.get() {
-            if let Ok(timer) = set_interval_with_handle(
-                move || {
-                    if !client.cluster().measure.trace().is_failing_over() {
-                        draw()
-                    }
-                },
-                DRAW_EVERY,
-            ) {
-                on_cleanup(move || timer.clear());
-            }
-        } else if !is_open.get() || has_load.get() {
-            dots.set(None);
-        } else if drew == Some(true) {
-            draw();
+    let has_load = LoadForm::get().is_open;
+    let runs = Memo::new(move |_| measuring.runs());
+    // A trial is over within seconds, and would be a thin line in a longer span.
+    Effect::new(move |_| {
+        if runs.get() {
+            sources.time.zoom.set(Zoom::Seconds30);
         }
-        draws.get()
     });
     // A measurement pauses the counter, and needs the room.
     let has_counter = Memo::new(move |had: Option<&bool>| {
@@ -213,7 +186,9 @@ pub fn Measure(
                 </div>
             </div>
             <div class="results">
-                <Timeline player time dots />
+                <Timeline sources is_open>
+                    <h3>"Timeline"</h3>
+                </Timeline>
                 {move || has_counter.get().then(|| children())}
                 <Show when=move || has_trials && (is_open.get() || is_behind_replay())>
                     <Results measuring />

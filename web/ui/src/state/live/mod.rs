@@ -116,6 +116,8 @@ pub struct Live {
     pub measuring: RwSignal<Option<Progress>>,
     /// Whether the cluster is busy, so that views are updated less often.
     pub busy: RwSignal<bool>,
+    /// Drawing before this time on the ticking clock would delay a failover.
+    pub rests_until_ms: StoredValue<f64>,
     /// Whether there are more calls than anybody can follow. That begins long before `busy`.
     pub has_load: RwSignal<bool>,
     /// What the signals above have shown so far.
@@ -157,6 +159,7 @@ impl Live {
             endurance: RwSignal::default(),
             measuring: RwSignal::default(),
             busy: RwSignal::default(),
+            rests_until_ms: StoredValue::default(),
             has_load: RwSignal::default(),
             history: StoredValue::default(),
             rows: RwSignal::default(),

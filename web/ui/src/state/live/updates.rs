@@ -127,6 +127,9 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
                 }
                 let now = clock::ticking_ms();
                 let needs_frame = updates.due.borrow_mut().note(update, now);
+                if matches!(update, model::Update::Died | model::Update::Injecting) {
+                    live.rests_until_ms.set_value(updates.due.borrow().rests_until);
+                }
                 if needs_frame {
                     updates.clone().schedule();
                 }

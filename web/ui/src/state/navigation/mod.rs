@@ -36,6 +36,7 @@ pub struct Navigation {
     panel_behind_replay: RwSignal<Option<Panel>>,
     menu: RwSignal<Option<Menu>>,
     inspected_node: RwSignal<Option<u64>>,
+    shows_timeline: RwSignal<bool>,
     highlighted: RwSignal<Vec<Control>>,
     failover: RwSignal<Option<Failover>>,
     pub(crate) replay: RwSignal<ReplayState>,
@@ -63,6 +64,7 @@ impl Navigation {
             panel_behind_replay: RwSignal::default(),
             menu: RwSignal::default(),
             inspected_node: RwSignal::default(),
+            shows_timeline: RwSignal::default(),
             highlighted: RwSignal::default(),
             failover: RwSignal::default(),
             replay: RwSignal::default(),
@@ -109,6 +111,7 @@ impl Navigation {
         set_if_changed(self.panel_behind_replay, machine.panel_behind_replay());
         set_if_changed(self.menu, machine.menu());
         set_if_changed(self.inspected_node, machine.inspected_node());
+        set_if_changed(self.shows_timeline, machine.shows_timeline());
         set_if_changed(self.highlighted, machine.highlighted().to_vec());
         let replays = machine.replays();
         set_if_changed(self.failover, replays.failover().cloned());
@@ -252,6 +255,25 @@ impl Navigation {
         }
     }
 
+    /// Whether the timeline is in the place of the logs.
+    pub fn shows_timeline(self) -> bool {
+        self.shows_timeline.get()
+    }
+
+    pub fn open_timeline(self) {
+        self.send(Input::Open(Layer::Timeline));
+    }
+
+    /// Shows the logs again. The focus returns to the button that opens the timeline.
+    pub fn close_timeline(self) {
+        self.send(Input::Close(Layer::Timeline));
+    }
+
+    /// Shows the logs again without moving the focus.
+    pub fn leave_timeline(self) {
+        self.send(Input::Leave(Layer::Timeline));
+    }
+
     /// The controls that the current step of a lesson refers to.
     pub fn highlighted(self) -> Vec<Control> {
         self.highlighted.get()
@@ -275,7 +297,9 @@ fn return_focus(layer: Layer) {
     match layer {
         Layer::Panel(_) => _ = focus_control(layer.opener()),
         // The map is drawn anew, because it gets its room back.
-        Layer::Inside(_) => request_animation_frame(move || _ = focus_control(layer.opener())),
+        Layer::Inside(_) | Layer::Timeline => {
+            request_animation_frame(move || _ = focus_control(layer.opener()))
+        }
         Layer::Menu(menu) => {
             let focused = document().active_element();
             let around = focused.and_then(|element| element.closest(".menu, .over-map").ok()?);

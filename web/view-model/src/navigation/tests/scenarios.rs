@@ -50,6 +50,31 @@ fn the_inside_of_a_node_replaces_what_needs_its_room() {
 }
 
 #[test]
+fn the_timeline_makes_way_and_returns() {
+    let mut tab = Tab::loaded();
+    tab.fail_over();
+    tab.wait(500);
+    tab.send(Input::Open(MEASURE));
+    tab.send(Input::Open(Layer::Timeline));
+    for (layer, stays) in [
+        (SETTINGS, true),
+        (MEASURE, false),
+        (Layer::Inside(1), false),
+    ] {
+        assert!(tab.navigation.shows_timeline());
+        tab.send(Input::Open(layer));
+        assert_eq!(tab.navigation.shows_timeline(), stays);
+        tab.send(Input::Escape);
+    }
+    tab.replay(ReplayInput::Open);
+    assert!(!tab.navigation.shows_timeline());
+    tab.send(Input::Escape);
+    assert!(tab.navigation.shows_timeline());
+    tab.change(|page| page.facts.lesson.highlighted = vec![Control::LogEntry(2)]);
+    assert!(!tab.navigation.shows_timeline());
+}
+
+#[test]
 fn an_action_that_ends_late_leaves_another_menu_open() {
     let mut tab = Tab::loaded();
     let other = Layer::Menu(Menu::Link(1, 2));

@@ -85,22 +85,28 @@ fn what_is_out_of_sight_is_not_drawn() {
 
 #[test]
 fn what_is_too_narrow_counts_to_its_neighbour() {
-    let parts = [
-        (Some(1), 0.0, 50_000.0),
-        (Some(2), 50_000.0, 50_100.0),
-        (Some(1), 50_100.0, 60_000.0),
-        (None, 60_000.0, 70_000.0),
-        (Some(1), 70_000.0, 70_010.0),
-    ];
-    let drawn = joined(parts.into_iter(), SPAN);
+    let draw = |parts: Vec<(u32, f64, f64)>| {
+        let parts = parts.into_iter().map(|(what, from_ms, to_ms)| Stretch {
+            what,
+            from_ms,
+            to_ms,
+        });
+        visible(&Stretch::joined(parts), SPAN)
+    };
+    let drawn = draw(vec![
+        (1, 0.0, 50_000.0),
+        (2, 50_000.0, 50_100.0),
+        (1, 50_100.0, 60_000.0),
+        (1, 70_000.0, 70_010.0),
+    ]);
     assert_eq!(bands(&drawn), [(1, 0.0, 60.0), (1, 70.0, 0.01)]);
     // Many narrow bands of the same kind make a wide one.
     let samples = (0..1_000).map(|i| {
         let at = f64::from(i) * 100.0;
-        (Some(i / 500), at, at + 100.0)
+        (i / 500, at, at + 100.0)
     });
     assert_eq!(
-        bands(&joined(samples, SPAN)),
+        bands(&draw(samples.collect())),
         [(0, 0.0, 50.0), (1, 50.0, 50.0)]
     );
 }

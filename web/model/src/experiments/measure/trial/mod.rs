@@ -20,7 +20,6 @@ use self::roles::Roles;
 use self::writer::Writer;
 use super::conditions::Conditions;
 use super::row::Discarded;
-use super::trace::Answer;
 use crate::Status;
 use crate::experiments::fault::{Failure, Fault, Target};
 use crate::experiments::ledger::writes::Writes;
@@ -260,8 +259,8 @@ impl Trial {
         }
     }
 
-    pub fn on_answer(&mut self, now_ms: f64, number: u64, is_acknowledged: bool) -> Option<Answer> {
-        self.writer.on_answer(now_ms, number, is_acknowledged)
+    pub fn on_answer(&mut self, now_ms: f64, number: u64, is_acknowledged: bool) {
+        self.writer.on_answer(now_ms, number, is_acknowledged);
     }
 
     pub fn on_cluster(&mut self, now_ms: f64, next: Observed) {
@@ -316,10 +315,6 @@ impl Trial {
 
     pub fn is_over(&self) -> bool {
         self.phase == Phase::Draining && self.writer.is_idle()
-    }
-
-    pub fn faults(&self) -> &BTreeMap<u64, Fault> {
-        &self.cluster.faults
     }
 
     pub fn key(&self, number: u64) -> String {

@@ -6,7 +6,6 @@ use crate::experiments::fault::{Failure, Fault};
 use crate::experiments::load::latencies::Latencies;
 use crate::experiments::measure::conditions::Conditions;
 use crate::experiments::measure::row::{Discarded, Outcome, quantiles};
-use crate::experiments::measure::trace::Period;
 
 pub struct TrialResult {
     pub failure: Failure,
@@ -16,21 +15,6 @@ pub struct TrialResult {
 }
 
 impl Trial {
-    pub fn period(&self) -> Option<Period> {
-        let fault = self.fault.as_ref()?;
-
-        Some(Period {
-            node: fault.node,
-            fault: fault.failure.fault,
-            from_ms: fault.from_ms,
-            to_ms: fault.early_end.or(fault.end).map(|end| end.at_ms),
-            loss_pct: fault.before.conditions.loss_pct,
-            wait_ms: self
-                .wait_during(fault)
-                .filter(|_| self.discarded(fault).is_none()),
-        })
-    }
-
     /// `None` unless its fault has begun and ended.
     pub fn result(&self) -> Option<TrialResult> {
         let fault = self.fault.as_ref().filter(|fault| !fault.is_unconfirmed)?;

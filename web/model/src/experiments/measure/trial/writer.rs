@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::experiments::ledger::writes::{Waits, Writes};
-use crate::experiments::measure::trace::Answer;
 
 #[derive(Clone, Copy)]
 pub struct Acknowledgement {
@@ -49,8 +48,10 @@ impl Writer {
         self.sent - 1
     }
 
-    pub fn on_answer(&mut self, at_ms: f64, number: u64, is_acknowledged: bool) -> Option<Answer> {
-        let sent_ms = self.pending.remove(&number)?;
+    pub fn on_answer(&mut self, at_ms: f64, number: u64, is_acknowledged: bool) {
+        let Some(sent_ms) = self.pending.remove(&number) else {
+            return;
+        };
         if is_acknowledged {
             self.waits.on_acknowledged(at_ms);
             let wait_ms = self.waits.take().unwrap_or(0);
@@ -66,11 +67,6 @@ impl Writer {
         } else {
             self.failed.insert(number);
         }
-        Some(Answer {
-            sent_ms,
-            latency_ms: at_ms - sent_ms,
-            is_acknowledged,
-        })
     }
 
     pub fn is_idle(&self) -> bool {

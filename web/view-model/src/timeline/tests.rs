@@ -1,0 +1,187 @@
+use super::svg::{self, Drawing};
+use super::*;
+use crate::history::tests::{cut, led};
+use crate::history::writes::tests::{series, steady};
+use crate::results::Results;
+use crate::results::row::Cause;
+use model::{FaultyLink, Flapping, LinkFault, State};
+
+const MINUTE: Span = Span {
+    from_ms: 0.0,
+    to_ms: 60_000.0,
+};
+const SIZE: (f64, f64) = (900.0, 420.0);
+
+fn seconds(at_ms: f64) -> String {
+    format!("{:.0} s", at_ms / 1_000.0)
+}
+
+/// Node 1 leads until it goes down at 20 s, and node 2 takes over 700 ms later. Node 1 answers again at 21 s.
+fn failover() -> History {
+    let mut history = History {
+        infers_points: true,
+        writes: steady(0.0, 60_000.0, 20_000.0..20_700.0),
+        ..History::default()
+    };
+    for (at_ms, leader, term) in [
+        (0.0, 1, 1),
+        (20_000.0, 0, 1),
+        (20_700.0, 2, 2),
+        (21_000.0, 2, 2),
+    ] {
+        let mut status = led(leader, term);
+        if (20_000.0..21_000.0).contains(&at_ms) {
+            status.nodes[0].state = State::Stopped;
+        }
+        history.record(at_ms, &status, &[]);
+    }
+    history
+}
+
+fn rows(history: &History) -> Vec<Row> {
+    Results::of_recording(history).rows().to_vec()
+}
+
+fn draw(history: &History, span: Span, size: (f64, f64)) -> Drawing {
+    svg::draw(
+        &Timeline::new(history, &rows(history), span),
+        size,
+        None,
+        seconds,
+    )
+}
+
+fn fault_words(links: &[FaultyLink]) -> Vec<String> {
+    let mut history = History::default();
+    history.record(0.0, &led(1, 1), links);
+    let lanes = lanes::lanes(&history, MINUTE).into_iter();
+    lanes
+        .map(|lane| {
+            lane.faults
+                .into_iter()
+                .map(|fault| fault.what.words)
+                .collect()
+        })
+        .collect()
+}
+
+#[test]
+fn a_failover_has_its_downtime_and_both_leaders() {
+    let svg = draw(&failover(), MINUTE, SIZE).svg;
+    for words in [
+        ">0.70 s<",
+        ">leader, term 1<",
+        ">leader, term 2<",
+        ">no write was acknowledged<",
+    ] {
+        assert!(svg.contains(words), "{words}");
+    }
+    assert_eq!(
+        svg.matches("h0").count(),
+        1_200 + 1,
+        "a dot for each write, and one in the legend"
+    );
+}
+
+#[test]
+fn a_short_downtime_is_shaded_only_during_an_election() {
+    let mut history = failover();
+    history.writes = series([
+        (5_000.0, 40.0, true),
+        (20_680.0, 40.0, true),
+        (30_000.0, 300.0, true),
+    ]);
+    let outages = Timeline::new(&history, &[], MINUTE).outages;
+    assert_eq!(
+        Vec::from_iter(outages.iter().map(|outage| outage.from_ms)),
+        [20_680.0, 30_000.0]
+    );
+}
+
+#[test]
+fn a_downtime_without_an_end_is_a_lower_bound() {
+    let mut history = failover();
+    history.writes = series([(5_000.0, 5_000.0, false)]);
+    let svg = draw(&history, MINUTE, SIZE).svg;
+    assert!(svg.contains(">≥ 5.00 s<") && svg.contains(">failed or no answer<"));
+}
+
+#[test]
+fn marks_that_overlap_merge_and_come_apart_in_their_closer_span() {
+    let history = failover();
+    let [merged] = &draw(&history, MINUTE, SIZE).marks[..] else {
+        panic!("all rows lie within a second");
+    };
+    assert_eq!(merged.numbers(), "1–2");
+    let first = merged.row_after(None);
+    assert_eq!(merged.row_after(first), Some(merged.marks[1].row));
+    let closer = draw(&history, merged.closer_span().unwrap(), SIZE).marks;
+    assert_eq!(
+        Vec::from_iter(closer.iter().map(|placed| placed.numbers())),
+        ["1", "2"]
+    );
+}
+
+#[test]
+fn many_writes_become_columns_that_keep_the_slowest() {
+    let mut history = failover();
+    let latency = |n| {
+        if n == 77_777 {
+            1_500.0
+        } else {
+            5.0 + f64::from(n % 7)
+        }
+    };
+    history.writes = series((0..300_000).map(|n| (f64::from(n) / 5.0, latency(n), true)));
+    let Drawing { svg, layout, .. } = draw(&history, MINUTE, SIZE);
+    let (x, y) = (layout.x(77_777.0 / 5.0), layout.y(1_500.0));
+    assert!(svg.contains(&format!("M{} {}h0", (2.0 * x).round(), (2.0 * y).round())));
+    assert!(svg.len() < 60_000, "{} bytes", svg.len());
+}
+
+#[test]
+fn a_fault_of_links_is_named_in_the_lanes_that_it_is_about() {
+    let isolated = [cut(1, 3), cut(3, 1), cut(2, 3), cut(3, 2)];
+    assert_eq!(fault_words(&isolated), ["", "", "cut off"]);
+    let flapping = FaultyLink::around(2, &[1, 2, 3], LinkFault::flapping(Flapping::USUAL));
+    assert_eq!(fault_words(&flapping), ["", "flapping network", ""]);
+    assert_eq!(
+        fault_words(&[cut(1, 3), cut(2, 3)]),
+        ["", "", "partly cut network"]
+    );
+    assert_eq!(
+        fault_words(&isolated[..2]),
+        ["cut off from node 3", "", "cut off from node 1"]
+    );
+}
+
+#[test]
+fn the_drawing_grows_if_its_lanes_need_more_room() {
+    let history = failover();
+    assert_eq!(draw(&history, MINUTE, SIZE).layout.height, SIZE.1);
+    let layout = draw(&history, MINUTE, (300.0, 50.0)).layout;
+    assert!(layout.scale.start < layout.scale.end && layout.lanes.end < layout.height);
+}
+
+#[test]
+fn text_in_a_saved_picture_stays_text() {
+    let history = failover();
+    let mut rows = rows(&history);
+    let problem = "</text><script>alert(1)</script> & \u{1}".to_owned();
+    rows[0].cause = Cause::StartFailed {
+        node: 1,
+        problem: problem.clone(),
+    };
+    let file = report::svg_file(
+        &Timeline::new(&history, &rows, MINUTE),
+        &rows,
+        &[problem],
+        seconds,
+    );
+    assert_eq!(
+        file.matches("&lt;script&gt;alert(1)&lt;/script&gt; &amp;")
+            .count(),
+        2
+    );
+    assert!(!file.contains("<script") && !file.contains('\u{1}'));
+}
