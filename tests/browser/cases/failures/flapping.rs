@@ -10,13 +10,13 @@ const PHASE_MS: u64 = 1_200;
 pub async fn a_flapping_follower_deposes_leaders(case: &Case) -> Result<()> {
     let tab = case.open("main", &format!("{QUERY}&host=auto")).await?;
     let id = others(tab.healthy(3).await?, 3)[0];
-    let other = case.open("main", "&host=none").await?;
+    let other = case.open("main", &format!("{QUERY}&host=none")).await?;
     other.healthy(3).await?;
     other.press(&format!("map-open-{id}")).await?;
     other.press(&format!("flap-{id}")).await?;
     tab.claims("sentence", "FlappingNode").await?;
     other.close().await?;
-    tab.says("results-row", "began to flap").await?;
+    crate::views::results::has_row(&tab, &format!("flapping_node: Some({id})")).await?;
     let links = tab.call("links", json!([])).await?;
     let flapping = &links[0]["fault"]["flapping"];
     ensure!(flapping["downMs"] == PHASE_MS, "{links}");

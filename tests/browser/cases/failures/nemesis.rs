@@ -225,8 +225,8 @@ impl<'a> Run<'a> {
                 self.tolerant("flap", json!([id, times])).await
             }
             Fault::HangLeadersDisk => {
-                // The first time with the handover, the next time without it, and so on.
-                let hands_over = self.counts.get(&fault).is_none_or(|count| count % 2 == 0);
+                // The first time without the handover, the next time with it, and so on.
+                let hands_over = self.counts.get(&fault).is_some_and(|count| count % 2 == 1);
                 self.tolerant("configure", json!([{ "diskHandover": hands_over }]))
                     .await?;
                 self.tolerant("disk", json!([leader, { "delayMs": 60_000 }]))

@@ -19,7 +19,7 @@ use crate::data::timed_write::timed_write;
 use crate::error::browser_error;
 use model::label;
 
-use browser::clock::wall_ms;
+use browser::clock::{cluster_ms, wall_ms};
 use model::api::notice::Cause;
 use model::experiments::ledger::{Ledger, Outcome, Step, TICK_MS};
 use model::experiments::write_rate::WriteRate;
@@ -271,7 +271,12 @@ impl Counter {
         let state = self.peers.state();
         if state.check_quorum("").is_err() {
             Outcome::NoMajority
-        } else if state.links.faults().iter().any(|link| link.fault.is_cut()) {
+        } else if state
+            .links
+            .faults()
+            .iter()
+            .any(|link| link.fault.is_down_at(cluster_ms()))
+        {
             Outcome::LinksCut
         } else if state.archive_problem().is_some() {
             Outcome::ArchiveFailed

@@ -149,6 +149,19 @@ fn the_question_about_rules_has_a_line_for_each_fault() {
 }
 
 #[test]
+fn the_question_about_flapping_compares_pre_vote_with_none() {
+    let rows = ask(Question::Flapping, |place| Some([20, 900][place]));
+    let has_pre_vote = |row: &Row| row.conditions.settings().0.rules().pre_vote;
+    assert_eq!(Vec::from_iter(rows.iter().map(has_pre_vote)), [true, false]);
+    assert_eq!(
+        Group::all(&rows)[0].answer,
+        [
+            "With pre-vote, a follower's flapping network stopped writes for 0.02 s. Without pre-vote, it stopped them for 0.90 s."
+        ]
+    );
+}
+
+#[test]
 fn a_row_names_only_what_differs_from_its_behaviour() {
     let named = |query| {
         Group::all(&crashes(1, query, |_| Some(9)))[0]

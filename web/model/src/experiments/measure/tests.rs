@@ -588,3 +588,26 @@ fn links_that_are_cut_by_hand_become_trials() {
     assert_eq!(failure(&[(2, 3)]), (Who::Follower, Fault::Link));
     assert_eq!(failure(&[(1, 3), (2, 3)]), (Who::Follower, Fault::Cut));
 }
+
+#[test]
+fn a_flapping_node_is_watched_through_both_of_its_returns() {
+    let world = World::new(None, 0).run(|world, now, _| {
+        // The second return, 6 s after the first time down, costs an election.
+        world.is_stalled = (7_000..7_700).contains(&now);
+        if now == 1_000 {
+            let links = FaultyLink::around(
+                3,
+                &[1, 2],
+                LinkFault::flapping(Settings::default().flapping()),
+            );
+            let cluster = Observed {
+                faults: Fault::find(&world.status, &links),
+                ..observed(&world.status)
+            };
+            world.trial.on_cluster(now as f64, cluster);
+        }
+    });
+    let Failure { who, fault, .. } = world.trial.result().unwrap().failure;
+    assert_eq!((who, fault), (Who::Follower, Fault::Flap));
+    assert_eq!(world.outcome().wait_ms, Some(700));
+}
