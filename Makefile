@@ -214,7 +214,7 @@ room-nemesis: setup-browsers build ## Kill, freeze and cut off five browsers of 
 # These flags make stable Rust produce what libFuzzer needs. The inputs that a fuzzer finds stay in
 # target/fuzz/<target>. After a failure, it prints the input's file name: copy that file to
 # tests/fuzz/corpus/<target>.
-FUZZ_TARGETS := wal snapshot envelope backup parameters history trace
+FUZZ_TARGETS := wal snapshot envelope backup parameters repeat history trace
 FUZZ_HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 FUZZ_FLAGS := --cfg fuzzing -Ccodegen-units=1 -Cpasses=sancov-module \
   $(addprefix -Cllvm-args=-sanitizer-coverage-,level=4 inline-8bit-counters pc-table trace-compares)

@@ -13,7 +13,8 @@ use crate::leak;
 use crate::load::LoadGenerator;
 use crate::measure::Measure;
 use crate::moving::Moving;
-use crate::page::{address, popup, window};
+use crate::page::{address, lesson_cluster, popup, window};
+use crate::repeat::Repeat;
 use crate::reset::Reset;
 use crate::runs::Runs;
 use crate::state::PageState;
@@ -35,13 +36,25 @@ pub struct Cluster {
     pub measure: &'static Measure,
     pub runs: &'static Runs,
     pub reset: &'static Reset,
+    /// The experiment of the link that has opened this page, if it has one.
+    pub repeat: Option<&'static Repeat>,
 }
 
 impl Cluster {
     /// Returns at once. Calls wait until the page has joined the cluster.
     pub fn open() -> Self {
-        let address = address::read_and_watch();
-        let (mut settings, notices) = address.settings();
+        let mut address = address::read_and_watch();
+        let (mut settings, notices, repeat) = match Repeat::open(&address) {
+            Some((settings, repeat)) => {
+                // The plan alone decides the cluster and its settings.
+                address = Default::default();
+                (settings, Vec::new(), repeat.map(leak))
+            }
+            None => {
+                let (settings, notices) = address.settings();
+                (settings, notices, None)
+            }
+        };
         // A node's window may have gone on to another page.
         if settings.own_node().is_none() {
             popup::rename("");
@@ -77,6 +90,9 @@ impl Cluster {
             }
             page.set_ready(result);
             page.updates.publish(Update::Status);
+            if repeat.is_some() {
+                lesson_cluster::delete_temporary(&page.name).await;
+            }
         });
         Self {
             page,
@@ -88,6 +104,7 @@ impl Cluster {
             measure,
             runs,
             reset,
+            repeat,
         }
     }
 

@@ -10,7 +10,7 @@
 //! - [`console`]: `window.tabraft`; [`experiments`]: the library of experiments
 //! - [`cluster`]: opens the cluster that the URL names
 //! - [`reset`] deletes everything; [`runs`] saves and opens runs; [`moving`] copies to and from
-//!   etcd; [`measure`] repeats a fault under writes
+//!   etcd; [`measure`] repeats a fault under writes; [`repeat`] runs the experiment of a link
 //! - [`kinds`]: what differs between tabs, rooms, simulated clusters and etcd
 //! - [`load`]: generated load and benchmarks
 //! - [`activities`]: begins and ends measurements, experiments, loads and speed tests
@@ -36,6 +36,7 @@ pub mod load;
 pub mod measure;
 pub mod moving;
 pub mod page;
+pub mod repeat;
 mod requests;
 pub mod reset;
 pub mod runs;

@@ -3,6 +3,7 @@
 pub mod copies;
 pub mod linked_files;
 pub mod other_rafts;
+pub mod repeated;
 pub mod sharing;
 pub mod simulated;
 
@@ -34,4 +35,11 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, simulated::copy_of_lost_disks),
     entry!(CHROMIUM of BOTH, sharing::saved_run),
     entry!(CHROMIUM, sharing::link_for_others),
+    entry!(CHROMIUM of BOTH, repeated::a_link_repeats_an_experiment),
+    entry!(CHROMIUM, repeated::a_link_with_anything_else_is_refused),
+    entry!(NONE of BOTH, repeated::a_run_stops_and_runs_again),
+    entry!(NONE of BOTH, repeated::five_nodes_lose_two_leaders),
+    entry!(NONE of BOTH, repeated::a_partition_deposes_the_leader),
+    entry!(NONE of BOTH, repeated::a_slow_disk_is_repaired),
+    entry!(NONE of BOTH, repeated::members_change_twice),
 ];

@@ -69,7 +69,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     old.says("keys", "after").await?;
     let then = old.status().await?;
     old.press("save-run").await?;
-    old.says("run-told", ".tbrf").await?;
+    old.says("saved-told", ".tbrf").await?;
     let file = export(&old, "exportRun").await?;
     let backup = export(&old, "exportSnapshot").await?;
 
@@ -183,7 +183,7 @@ async fn nothing_can_be_changed(tab: &Tab, node: u64) -> Result<()> {
         ("put", "result"),
         ("load-start", "load-told"),
         ("measure", "speed-told"),
-        ("save-run", "run-told"),
+        ("save-run", "saved-told"),
     ];
     for (act, told) in acts {
         ensure!(!tab.is_enabled(act).await?, "{act} is enabled");

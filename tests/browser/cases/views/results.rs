@@ -7,7 +7,7 @@ use tabraft_browser_tests::prelude::*;
 pub struct Row {
     pub kind: String,
     pub claims: String,
-    text: String,
+    pub text: String,
 }
 
 /// Oldest first.
@@ -48,7 +48,7 @@ async fn form_top(tab: &Tab) -> Result<f64> {
     tab.query(look).await
 }
 
-/// Both failover times are on the screen together, with the changed setting between them. *Copy* has all of it.
+/// Both failover times are on the screen together, with the changed setting between them. The table has all of it.
 pub async fn two_failovers_are_compared(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&tick_ms=100").await?;
     let first = tab.healthy(3).await?;
@@ -89,19 +89,25 @@ pub async fn two_failovers_are_compared(case: &Case) -> Result<()> {
 
     tab.execute("navigator.clipboard.writeText = async (text) => { window.copied = text }")
         .await?;
-    tab.press("results-copy").await?;
-    tab.says("results-copy", "Copied").await?;
+    tab.press("results-share").await?;
+    tab.press("results-table").await?;
+    tab.says("results-told", "Copied").await?;
     let copied: String = tab.query("return window.copied").await?;
-    let lines = Vec::from_iter(copied.lines().filter(|line| !line.is_empty()));
-    let is_right = lines.len() == 7
-        && lines[1].contains("election timeout: 1,000 ms")
-        && lines[2].contains(&format!("**Node {first}, the leader, crashed.**"))
-        && lines[4].contains("without instant failover");
-    ensure!(is_right, "{copied}");
+    for fact in [
+        ", UTC",
+        "- Browser: ",
+        "election timeout: 1,000 ms",
+        &format!("| Node {first}, the leader, crashed. |"),
+        "\n| 4 | ",
+    ] {
+        ensure!(copied.contains(fact), "{copied} lacks {fact}");
+    }
     tab.execute("navigator.clipboard.writeText = () => Promise.reject()")
         .await?;
-    tab.press("results-copy").await?;
-    tab.says("results-text", "## What happened").await?;
+    tab.press("results-table").await?;
+    tab.says("table-text", "## What happened").await?;
+    tab.press_key(Key::Escape).await?;
+    tab.until_focused("results-share").await?;
 
     tab.press("results-clear").await?;
     tab.until("the('results').hidden && the('guide-me').offsetHeight")
@@ -387,7 +393,7 @@ pub async fn the_list_fits_every_screen(case: &Case) -> Result<()> {
         for dark in [false, true] {
             tab.on_screen(Screen::new(width, height, dark)).await?;
             tab.picture(&format!("results-{width}-{dark}")).await?;
-            tab.until("[the('results-copy'), the('failover'), the('failover-replay'), the('key')].every(harness.isSeen)").await?;
+            tab.until("[the('results-share'), the('failover'), the('failover-replay'), the('key')].every(harness.isSeen)").await?;
             let violations = tab.violations().await?;
             ensure!(violations.is_empty(), "{violations:#?}");
         }

@@ -7,6 +7,7 @@
 //!
 //! The core's tests replay the corpus with the same functions.
 
+use model::experiments::repeat::{self, Node as Role, Plan};
 use model::settings::{self, Settings};
 use tabraft::check::edn;
 use tabraft::check::linear::check;
@@ -29,12 +30,13 @@ const PARTS_MAX: usize = 64;
 pub type Target = fn(&[u8]);
 
 /// All targets, with the names of their corpora.
-pub const TARGETS: [(&str, Target); 7] = [
+pub const TARGETS: [(&str, Target); 8] = [
     ("wal", wal),
     ("snapshot", snapshot),
     ("envelope", envelope),
     ("backup", backup),
     ("parameters", parameters),
+    ("repeat", repeat),
     ("history", history),
     ("trace", trace),
 ];
@@ -207,6 +209,32 @@ pub fn parameters(data: &[u8]) {
         // Messages shorten a long name.
         let name = String::from_iter(name.chars().take(100));
         assert!(notices.iter().all(|notice| notice.contains(&name)));
+    }
+}
+
+/// The steps of a link that repeats an experiment.
+pub fn repeat(data: &[u8]) {
+    let open = |link: &str| Plan::of_address(&settings::address::Address::read(link));
+    let link = format!("#repeat={}", String::from_utf8_lossy(data));
+    let plan = match open(&link).expect("the link has a plan") {
+        Ok(plan) => plan,
+        // The message has no room for a text of the sender's.
+        Err(why) => return assert!(why.chars().count() < 250, "{why}"),
+    };
+    assert_eq!(plan.settings.cluster, Settings::default().cluster);
+    assert!(plan.steps.len() <= repeat::STEPS_MAX && plan.duration_ms <= repeat::DURATION_MAX_MS);
+    assert!(plan.steps.is_sorted_by_key(|step| step.at_ms));
+    for (position, step) in plan.steps.iter().enumerate() {
+        assert!(step.at_ms <= plan.duration_ms);
+        for node in step.action.nodes() {
+            if let Role::OfStep { step, place } = node {
+                assert!(step < position && place < plan.steps[step].action.places());
+            }
+        }
+    }
+    // Written out in full, a plan can be too long.
+    if let Ok(link) = plan.link() {
+        assert_eq!(open(&link), Some(Ok(plan)));
     }
 }
 

@@ -110,6 +110,8 @@ pub mod session {
 
     /// Whether the diagram of messages is open.
     pub const MESSAGES: &str = "tabraft.messages";
+    /// The settings with which the visitor wants to run a link's experiment again, in a new cluster.
+    pub const RUN_AGAIN: &str = "tabraft.run-again";
 
     pub fn hosted(cluster: &str) -> String {
         of_cluster(cluster) + "hosted"

@@ -15,6 +15,8 @@ const BEGIN: &str = "begin";
 const END: &str = "end";
 /// A simulated run. It is always after the `#`, so that it isn't sent to the server.
 pub const RUN: &str = "run";
+/// The steps of an experiment. They are always after the `#`, too.
+pub const REPEAT: &str = "repeat";
 /// What people have written.
 const TEXTS: [&str; 2] = ["question", "answer"];
 /// Texts go after the `#` if the query would be longer than this. IIS accepts 2,048 bytes.
@@ -107,7 +109,7 @@ impl Address {
     fn parts(&self, moved: &[&str]) -> (String, String) {
         let (mut query, mut fragment) = (String::new(), String::new());
         for (name, value) in &self.parameters {
-            let is_moved = name == RUN
+            let is_moved = [RUN, REPEAT].contains(&name.as_str())
                 || moved.contains(&name.as_str())
                 || name == END && !fragment.is_empty();
             let part = if is_moved { &mut fragment } else { &mut query };

@@ -1,7 +1,7 @@
 //! Reads the page's URL, and makes URLs for other tabs.
 
 use browser::frame;
-use model::settings::address::{Address, RUN, split};
+use model::settings::address::{Address, REPEAT, RUN, split};
 use model::{ApiError, Change, Code};
 use wasm_bindgen::prelude::*;
 
@@ -81,7 +81,12 @@ pub(crate) fn read_and_watch() -> Address {
     // Browsers keep the page if a new link differs only after the `#`.
     window::on_event("hashchange", move |_| {
         let new = current();
-        if new.get(RUN).or(new.get("question")).is_some() && new.settings() != first.settings() {
+        let has_other_steps = new
+            .get(REPEAT)
+            .is_some_and(|steps| Some(steps) != first.get(REPEAT));
+        if has_other_steps
+            || new.get(RUN).or(new.get("question")).is_some() && new.settings() != first.settings()
+        {
             window::reload();
         }
     });
@@ -130,7 +135,7 @@ pub fn for_cluster(cluster: &str) -> Result<String, ApiError> {
 
 fn for_tab(cluster: &str, host: &str) -> Address {
     let mut address = current().without_anchor().without_node_view();
-    address.remove(&["experiment", RUN]);
+    address.remove(&["experiment", RUN, REPEAT]);
     address.set("cluster", cluster);
     address.set("host", host);
     address
@@ -149,8 +154,13 @@ pub fn with(parameters: &[(&str, String)]) -> Result<String, ApiError> {
     url(&Address::link(parameters))
 }
 
+/// The page's URL with another query and fragment.
+pub fn with_rest(rest: &str) -> Result<String, ApiError> {
+    Ok(split(&href()?).0.to_owned() + rest)
+}
+
 fn url(address: &Address) -> Result<String, ApiError> {
-    Ok(split(&href()?).0.to_owned() + &address.write())
+    with_rest(&address.write())
 }
 
 fn href() -> Result<String, ApiError> {

@@ -71,8 +71,8 @@ pub fn Panels(
             }.into_any(),
             Panel::Files => view! {
                 {capabilities.disks.then(|| view! { <ClusterFiles client work /> })}
-                <Runs client history=live.history />
-                <Link client experiment=guide.experiment />
+                <Runs client />
+                {(!capabilities.time).then(|| view! { <Link client experiment=guide.experiment /> })}
                 <History client />
             }.into_any(),
             Panel::Etcd if capabilities.disks || capabilities.users => view! { <Moving client work /> }.into_any(),

@@ -6,8 +6,10 @@ use leptos::task::spawn_local;
 use crate::app::bar::{summary, title};
 use crate::cluster::controls::Controls;
 use crate::data::write::requests::Requests;
+use crate::experiments::repeat::Repeating;
 use crate::lessons::guide::GuideState;
 use crate::panels::room;
+use crate::panels::share::Sharing;
 use crate::state::live;
 use crate::state::live::{Client, Live, Reports, updates};
 use crate::state::load_form::LoadForm;
@@ -65,6 +67,8 @@ impl AppState {
         Navigation::provide(client, live, player, guide.lesson());
         // Without trials, *Measure* has nothing else to show.
         LoadForm::provide(!client.capabilities().disks);
+        Sharing::provide(client, live, reports, player, controls.results);
+        Repeating::provide(client);
         let has_no_cluster = RwSignal::new(false);
         spawn_local(async move {
             has_no_cluster.try_set(client.cluster().page.ready().await.is_err());

@@ -7,4 +7,5 @@
 pub mod endurance;
 pub mod load;
 pub mod measure;
+pub mod repeat;
 pub mod results;

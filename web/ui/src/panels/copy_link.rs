@@ -17,13 +17,15 @@ extern "C" {
 
 /// What people should know before they pass the link on.
 pub fn about_link(client: Client) -> String {
-    let local =
-        address::other_name().map(|_| " It only opens on this machine, while this server runs.");
-    format!(
-        "{}{}",
-        client.capabilities().words.link,
-        local.unwrap_or_default()
-    )
+    format!("{}{}", client.capabilities().words.link, local_note())
+}
+
+/// A sentence to append if the page's server is this machine. Otherwise empty.
+pub fn local_note() -> &'static str {
+    match address::other_name() {
+        Some(_) => " It only opens on this machine, while this server runs.",
+        None => "",
+    }
 }
 
 /// Puts text on the clipboard. Returns whether the browser has allowed that.

@@ -9,3 +9,4 @@ pub mod help;
 pub mod inspect;
 pub mod room;
 pub mod settings;
+pub mod share;

@@ -39,6 +39,7 @@ pub enum Control {
     DiagramCursor,
     EditLogs,
     SetQuestion,
+    Share,
     KeyField,
     WriteButton,
     PrefixField,
@@ -51,7 +52,7 @@ pub enum Control {
 }
 
 /// The controls whose test ids have no number, except for the buttons of panels.
-const PLAIN: [Control; 14] = [
+const PLAIN: [Control; 15] = [
     Control::ClusterMenu,
     Control::HelpMenu,
     Control::BarMenu,
@@ -60,6 +61,7 @@ const PLAIN: [Control; 14] = [
     Control::DiagramCursor,
     Control::EditLogs,
     Control::SetQuestion,
+    Control::Share,
     Control::KeyField,
     Control::WriteButton,
     Control::PrefixField,
@@ -117,6 +119,7 @@ impl Control {
             Self::DiagramCursor => ("diagram-cursor", None),
             Self::EditLogs => ("edit-logs", None),
             Self::SetQuestion => ("set-question", None),
+            Self::Share => ("results-share", None),
             Self::KeyField => ("key", None),
             Self::WriteButton => ("put", None),
             Self::PrefixField => ("prefix", None),

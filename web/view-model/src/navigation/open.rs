@@ -34,6 +34,8 @@ pub enum Menu {
     Help,
     Logs,
     Question,
+    /// The menu of the list *What happened*.
+    Share,
 }
 
 impl Menu {
@@ -63,6 +65,7 @@ impl Layer {
             Self::Menu(Menu::Help) => Control::HelpMenu,
             Self::Menu(Menu::Logs) => Control::EditLogs,
             Self::Menu(Menu::Question) => Control::SetQuestion,
+            Self::Menu(Menu::Share) => Control::Share,
         }
     }
 
@@ -71,7 +74,9 @@ impl Layer {
     pub(super) fn needs_present(self) -> bool {
         !matches!(
             self,
-            Self::Panel(_) | Self::Timeline | Self::Menu(Menu::Message(_) | Menu::Help)
+            Self::Panel(_)
+                | Self::Timeline
+                | Self::Menu(Menu::Message(_) | Menu::Help | Menu::Share)
         )
     }
 }

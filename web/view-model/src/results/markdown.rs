@@ -1,41 +1,38 @@
-//! Writes the rows as a Markdown list, for the clipboard.
+//! Writes the rows as a Markdown table, for a report.
 
 use std::fmt::Write;
 
-use super::conditions::describe_settings;
+use super::conditions::{describe_settings, settings_before};
+use super::numbers::dropped_count;
 use super::row::Row;
-use super::words::{RowText, changed_settings};
+use super::words::RowText;
 use crate::text::time::FormatTime;
-use model::settings::Settings;
 
-/// `rows` are oldest first. The settings come before the first row, and again wherever they have changed.
-pub fn markdown(rows: &[Row], time: FormatTime) -> String {
-    let mut text = "## What happened\n".to_owned();
-    let mut last_settings: Option<&Settings> = None;
-    for (position, row) in rows.iter().enumerate() {
-        let is_new = |settings: &&Settings| {
-            last_settings.is_none_or(|last| !changed_settings(last, settings).is_empty())
-        };
-        if let Some(settings) = row.settings.as_deref().filter(is_new) {
-            _ = write!(
-                text,
-                "\nSettings: {}.\n\n",
-                escaped(&describe_settings(settings))
-            );
-            last_settings = Some(settings);
-        } else if position == 0 {
-            text.push('\n');
-        }
+/// `rows` are oldest first. `facts` stand above the table, each as a label and its text, such as the date and the build.
+pub fn markdown(rows: &[Row], facts: &[(&str, String)], time: FormatTime) -> String {
+    let mut text = "## What happened\n\n".to_owned();
+    let settings = rows.first().and_then(settings_before);
+    let settings = settings.map(|settings| ("Settings at the start", describe_settings(settings)));
+    for (label, fact) in facts.iter().chain(&settings) {
+        _ = writeln!(text, "- {label}: {}", escaped(fact));
+    }
+    let dropped = dropped_count(rows);
+    if dropped > 0 {
+        _ = writeln!(text, "- Rows that the list has dropped: {dropped}");
+    }
+    text.push_str("\n| No. | Time | What happened | What followed |\n|--:|---|---|---|\n");
+    for row in rows {
         let words = RowText::new(row);
         let subject = words.subject.as_deref().map(|it| code(it) + " ");
-        let line = format!(
-            "- {} **{}{}** {}",
+        _ = writeln!(
+            text,
+            "| {} | {} | {}{} | {} |",
+            row.number,
             time(row.at_ms),
             subject.unwrap_or_default(),
             escaped(&words.title),
             escaped(&words.all())
         );
-        _ = writeln!(text, "{}", line.trim_end());
     }
     text
 }
@@ -55,8 +52,16 @@ fn escaped(text: &str) -> String {
     result
 }
 
-/// A code span. Its delimiters are longer than any run of backticks in the text.
+/// The text as code. Parsers disagree about a `|` inside a code span of a table, so each one stands between two spans.
 fn code(text: &str) -> String {
+    Vec::from_iter(text.split('|').map(code_span)).join("\\|")
+}
+
+/// Its delimiters are longer than any run of backticks in the text.
+fn code_span(text: &str) -> String {
+    if text.is_empty() {
+        return String::new();
+    }
     let longest = text.split(|it| it != '`').map(str::len).max().unwrap_or(0);
     let fence = "`".repeat(longest + 1);
     let text = text.replace(char::is_control, " ");

@@ -678,27 +678,26 @@ fn markdown_has_times_and_settings_and_keeps_user_text_as_text() {
     let Input::Write(mut typed) = write(1, tab.script.now_ms + 0.5, None) else {
         unreachable!()
     };
-    typed.label = "`<b>*a*\n = ``[x](y)".to_owned();
+    typed.label = "`<b>*a*\n = ``[x](y)\\|<i>".to_owned();
     tab.send(Input::Write(typed));
     tab.configure(&Change::of(&[("succession", "off")]));
     tab.update();
-    let text = markdown(tab.results.rows(), crate::text::time::seconds);
+    let facts = [("Build", "<img>".to_owned())];
+    let text = markdown(tab.results.rows(), &facts, crate::text::time::seconds);
     let lines = Vec::from_iter(text.lines().filter(|line| !line.is_empty()));
     assert_eq!(
-        lines[1],
-        "Settings: preset “Browser tabs”, election timeout: 500 ms."
+        lines[1..4],
+        [
+            "- Build: \\<img\\>",
+            "- Settings at the start: preset “Browser tabs”, election timeout: 500 ms",
+            "| No. | Time | What happened | What followed |"
+        ]
     );
-    assert!(
-        lines[2].starts_with("- 2 s **``` `<b>*a*  = ``[x](y) ``` timed out.** Still open."),
-        "{text}"
-    );
-    assert!(
-        lines[3].ends_with("election timeout: 500 ms, without instant failover."),
-        "{text}"
-    );
+    let write = r"| 1 | 2 s | ``` `<b>*a*  = ``[x](y)\ ```\|`<i>` timed out. | Still open.";
+    assert!(lines[5].starts_with(write), "{text}");
     assert_eq!(
-        lines[4..],
-        ["- 2 s **“Instant failover” was switched off.**"]
+        lines[6..],
+        ["| 2 | 2 s | “Instant failover” was switched off. |  |"]
     );
 }
 

@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 
-use super::{Address, BASE64, BEGIN, PACKED, RUN, TEXTS, split};
+use super::{Address, BASE64, BEGIN, PACKED, REPEAT, RUN, TEXTS, split};
 
 impl Address {
     /// Reads the parameters of a URL as browsers do, from its query and from its fragment.
@@ -29,7 +29,7 @@ impl Address {
 fn has_parameters(fragment: &str) -> bool {
     let first = fragment.split(['=', '&']).next().unwrap_or_default();
     let first = first.strip_suffix(PACKED).unwrap_or(first);
-    [BEGIN, RUN].contains(&first) || TEXTS.contains(&first)
+    [BEGIN, RUN, REPEAT].contains(&first) || TEXTS.contains(&first)
 }
 
 /// The plain name and the text of a parameter such as `question64`, if its Base64 is valid.

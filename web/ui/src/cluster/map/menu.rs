@@ -97,8 +97,8 @@ pub fn MapMenu(
                     view! { <MessageFields shown message refused is_coming=false /> }.into_any(),
                 )
             }
-            // These open in the bar, or in a node's view.
-            Menu::Clusters | Menu::Help | Menu::NodeView(_) => return None,
+            // These open in the bar, at the list, or in a node's view.
+            Menu::Clusters | Menu::Help | Menu::Share | Menu::NodeView(_) => return None,
             Menu::Archive => (
                 "Inside the archive".to_owned(),
                 view! { <ArchiveMenu controls action=actions.inside /> }.into_any(),

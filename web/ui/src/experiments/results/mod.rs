@@ -4,8 +4,6 @@ mod anchor;
 mod announcer;
 mod row;
 
-use std::time::Duration;
-
 use leptos::ev::{self, PointerEvent};
 use leptos::html;
 use leptos::prelude::*;
@@ -14,30 +12,16 @@ use self::anchor::Anchor;
 use self::announcer::Announcer;
 use self::row::ResultRow;
 use crate::experiments::measure::Measuring;
-use crate::panels::copy_link::copy_text;
+use crate::panels::share::ShareMenu;
 use crate::state::results::Results;
 use crate::state::shown::player::Player;
 use crate::widgets::focus::focus_first;
 use crate::widgets::input::matches_media;
 use crate::widgets::signal::set_if_changed;
-use crate::widgets::time::time_of_day;
 use view_model::results::Input;
-use view_model::results::markdown::markdown;
 use view_model::results::numbers::dropped_count;
 use view_model::results::row::{Row, RowId};
 use view_model::text::figures::count;
-
-/// How long the button says "Copied".
-const COPIED_FOR: Duration = Duration::from_secs(5);
-
-/// What became of the last press of *Copy*.
-#[derive(Clone, PartialEq)]
-enum Copied {
-    No,
-    Yes,
-    /// The browser has refused, so the list shows this text for copying by hand.
-    Refused(String),
-}
 
 /// In such a window, the list has room for [`ROWS_IN_VIEW`] closed rows, or for one open row.
 const LOW_WINDOW: &str = "(min-width: 720px) and (max-height: 719px)";
@@ -69,7 +53,7 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
         let has_room = !is_low.get() || rows.read().len() < ROWS_IN_VIEW;
         chosen.get().or(newest.get().filter(|_| has_room))
     });
-    let (list, copied) = (NodeRef::<html::Ol>::new(), RwSignal::new(Copied::No));
+    let list = NodeRef::<html::Ol>::new();
     let anchor = Anchor::new(list);
     // The newest row when the visitor chose one.
     let seen = RwSignal::new(None::<RowId>);
@@ -100,7 +84,6 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
                 anchor.release();
             }
         }
-        copied.set(Copied::No);
         newest.get()
     });
     let unseen = Memo::new(move |_| {
@@ -119,21 +102,6 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
         id if id == failover.get() => Some("failover"),
         id if id == installed.get() => Some("installed"),
         _ => None,
-    };
-    let copy = move |_| {
-        let text = markdown(&current.read_untracked(), time_of_day);
-        leptos::task::spawn_local(async move {
-            let has_worked = copy_text(&text).await;
-            if has_worked {
-                let forget = move || _ = copied.try_update(|it| *it = Copied::No);
-                set_timeout(forget, COPIED_FOR);
-            }
-            copied.try_set(if has_worked {
-                Copied::Yes
-            } else {
-                Copied::Refused(text)
-            });
-        });
     };
     let shows_all = RwSignal::new(false);
     let clear = move |_| {
@@ -193,16 +161,7 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
                         (false, count) => format!("Show all {count}"),
                     }}
                 </button>
-                <button
-                    class="link"
-                    type="button"
-                    data-testid="results-copy"
-                    data-live-label
-                    title="Copies all rows as Markdown, with their times and settings"
-                    on:click=copy
-                >
-                    {move || if copied.get() == Copied::Yes { "Copied" } else { "Copy" }}
-                </button>
+                <ShareMenu />
                 <button
                     class="link"
                     type="button"
@@ -214,18 +173,6 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
                     "Clear"
                 </button>
             </div>
-            {move || match copied.get() {
-                Copied::Refused(text) => {
-                    Some(
-                        view! {
-                            <textarea readonly data-testid="results-text" aria-label="The list as Markdown, for copying by hand">
-                                {text}
-                            </textarea>
-                        },
-                    )
-                }
-                _ => None,
-            }}
             <ol node_ref=list on:pointermove=hold on:pointerleave=move |_| release()>
                 <For each=move || Vec::from_iter(rows.read().iter().rev().map(|row| row.id)) key=|id| *id let:id>
                     <ResultRow

@@ -9,6 +9,7 @@ use super::{GuideState, tour};
 use crate::cluster::controls::Controls;
 use crate::cluster::controls::windows::OpenWindows;
 use crate::experiments::measure::Measuring;
+use crate::experiments::repeat::RepeatCard;
 use crate::experiments::results::ResultList;
 use crate::lessons::course::exercises;
 use crate::state::live::Client;
@@ -147,6 +148,7 @@ pub fn Welcome(
                         "Raft course"
                     </a>
                 </div>
+                <RepeatCard settings=controls.settings />
                 <ResultList results=controls.results player measuring />
                 <p class="intro advice" class:hint=has_question hidden=move || advice().is_empty()>
                     {advice}

@@ -14,16 +14,16 @@ use self::kept::Kept;
 use self::open::files_of;
 use self::restore::Restore;
 use crate::panels::copy_link::{CopyLink, about_link};
+use crate::panels::share::ShareItems;
 use crate::state::live::Client;
+use crate::state::navigation::Navigation;
 use crate::widgets::action::{ActionMessage, ActionStatus, Said};
 use crate::widgets::progress::Working;
 use crate::widgets::save;
-use crate::widgets::time::time_of_day;
-use browser::clock;
 use model::Work;
 use model::label;
-use view_model::history::History;
 use view_model::navigation::control::Control;
+use view_model::navigation::panel::Panel;
 
 /// Saves the cluster's data, and restores it as a new cluster.
 #[component]
@@ -55,10 +55,9 @@ pub fn ClusterFiles(client: Client, work: RwSignal<Option<Work>>) -> impl IntoVi
 }
 
 #[component]
-pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
+pub fn Runs(client: Client) -> impl IntoView {
     let action = ActionStatus::keeping();
     let file = NodeRef::<html::Input>::new();
-    let save = move |_| action.run(async move { save::save_run(&client.cluster()).await });
     let choose = move |_| {
         if let Some(input) = file.get_untracked() {
             // So that the same file can be chosen again.
@@ -87,17 +86,17 @@ pub fn Runs(client: Client, history: StoredValue<History>) -> impl IntoView {
         }
         viewing
     });
-    let since = history.with_value(|h| h.first_ms());
-    let since = time_of_day(since.unwrap_or_else(clock::wall_ms));
+    let navigation = Navigation::get();
+    let is_shown = Memo::new(move |_| navigation.panel() == Some(Panel::Files));
     view! {
+        <div class="item" role="group" aria-labelledby="share-title">
+            <h3 id="share-title">"What happened"</h3>
+            <ShareItems hooks=["copy-steps", "copy-table", "save-run", "saved-told"] is_shown />
+        </div>
         <div class="item" role="group" aria-labelledby="runs-title">
-            <h3 id="runs-title">"The recording"</h3>
-            <p class="hint">{format!("Saves what this page has seen since {since}, including keys and values.")}</p>
-            <p class="hint">"You can also open or drop a trace that another Raft has printed, to check it."</p>
+            <h3 id="runs-title">"Open"</h3>
+            <p class="hint">"Open or drop a saved recording, or a trace that another Raft has printed, to check it."</p>
             <div class="acts">
-                <button type="button" data-testid="save-run" on:click=save aria-disabled=move || action.disabled()>
-                    "Save recording"
-                </button>
                 <button type="button" data-testid=Control::OpenRun.test_id() on:click=choose>
                     "Open a recording or trace"
                 </button>
@@ -121,7 +120,7 @@ pub fn Link(client: Client, experiment: RwSignal<Option<String>>) -> impl IntoVi
     let action = ActionStatus::keeping();
     view! {
         <div class="item" role="group" aria-labelledby="link-title">
-            <h3 id="link-title">"A link"</h3>
+            <h3 id="link-title">"A link to this cluster"</h3>
             <p class="hint">{about_link(client)}</p>
             <div class="acts">
                 <CopyLink client experiment action hook="share" />

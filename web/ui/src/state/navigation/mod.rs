@@ -321,9 +321,12 @@ fn surroundings_of(menu: Menu) -> &'static str {
             ".menu, .node-buttons, .link-buttons, .in-flight, .coming"
         }
         Menu::Message(_) => ".menu, .paper, .flights",
-        Menu::Row(_) | Menu::NodeView(_) | Menu::Archive | Menu::Clusters | Menu::Help => {
-            ".menu, .opens-form"
-        }
+        Menu::Row(_)
+        | Menu::NodeView(_)
+        | Menu::Archive
+        | Menu::Clusters
+        | Menu::Help
+        | Menu::Share => ".menu, .opens-form",
         // People look at the cluster while they type.
         Menu::Logs | Menu::Question => "body",
     }

@@ -1,0 +1,186 @@
+//! The steps of a link that repeats an experiment.
+//!
+//! A [`Plan`] is data: it has no place for a cluster's name, a URL, a key or code. Another run can elect another leader, so a
+//! step names a [`Node`] by its role.
+//!
+//! - [`text`] reads and writes the plan in a link. That is a stored format.
+//! - [`cast`] chooses the real nodes for a step.
+
+pub mod cast;
+#[cfg(test)]
+mod tests;
+pub mod text;
+
+use crate::experiments::write_rate::WriteRate;
+use crate::settings::Settings;
+use crate::{Change, DiskFault, LinkFault};
+
+pub const STEPS_MAX: usize = 100;
+pub const DURATION_MAX_MS: u32 = 10 * 60_000;
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Plan {
+    /// The size and the settings with which the cluster begins. Its name is always the default.
+    pub settings: Settings,
+    /// The rate of *Keep writing* at the start, or `None` if it is off.
+    pub writes: Option<WriteRate>,
+    /// In the order of their times.
+    pub steps: Vec<Step>,
+    pub duration_ms: u32,
+    /// Whether the original had longer gaps between its steps.
+    pub is_shortened: bool,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Step {
+    /// Milliseconds since the start.
+    pub at_ms: u32,
+    pub action: Action,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Action {
+    Writes(Option<WriteRate>),
+    Configure(Change),
+    /// Does the same to each of these nodes.
+    Nodes(Verb, Vec<Node>),
+    /// The default fault repairs the disk.
+    Disk(Node, DiskFault),
+    /// The default fault heals the links.
+    Links(Ways, LinkFault),
+    HealAll,
+    /// Later steps can name the new node by this step.
+    AddLearner,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Verb {
+    Crash,
+    ShutDown,
+    Restart,
+    Pause,
+    Resume,
+    Wipe,
+    /// Flips a bit in the last record of the WAL.
+    DamageWal,
+    DamageSnapshot,
+    /// Transfers the leadership to the node.
+    Lead,
+    Promote,
+    Remove,
+    Replace,
+}
+
+/// The links from each node of one group to each node of another. An empty group stands for all nodes outside the other one.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Ways {
+    pub from: Vec<Node>,
+    pub to: Vec<Node>,
+    pub is_two_way: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Node {
+    Leader,
+    /// A running voter that isn't the leader.
+    Follower,
+    /// A node that an earlier step has named. Both positions count from 0.
+    OfStep {
+        step: usize,
+        place: usize,
+    },
+}
+
+/// How far a tab has come with a plan.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Progress {
+    /// Nothing has run yet.
+    Waiting,
+    /// The cluster is being repaired, and gets the plan's settings.
+    Preparing,
+    /// This many steps are done.
+    Running(usize),
+    Finished,
+    /// The visitor has stopped it.
+    Stopped,
+    /// The step at this position couldn't be done, or else the preparation.
+    Failed {
+        step: Option<usize>,
+        why: String,
+    },
+}
+
+impl Progress {
+    pub fn is_running(&self) -> bool {
+        matches!(self, Self::Preparing | Self::Running(_))
+    }
+}
+
+impl Action {
+    /// The nodes that it names, in the order in which [`Node::OfStep`] counts them.
+    pub fn nodes(&self) -> Vec<Node> {
+        match self {
+            Self::Nodes(_, nodes) => nodes.clone(),
+            Self::Disk(node, _) => vec![*node],
+            Self::Links(ways, _) => [&ways.from[..], &ways.to].concat(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// How many nodes later steps can name by this one.
+    pub fn places(&self) -> usize {
+        self.nodes().len() + usize::from(*self == Self::AddLearner)
+    }
+}
+
+impl Ways {
+    /// The senders and the receivers. `named` are the ids of [`Action::nodes`].
+    pub fn directions(&self, named: &[u64], members: &[u64]) -> Vec<(u64, u64)> {
+        let or_rest = |group: &[u64]| match group {
+            [] => Vec::from_iter(members.iter().copied().filter(|id| !named.contains(id))),
+            _ => group.to_vec(),
+        };
+        let (senders, receivers) = named.split_at(self.from.len());
+        let mut directions = Vec::new();
+        for from in or_rest(senders) {
+            for to in or_rest(receivers) {
+                directions.push((from, to));
+                directions.extend(self.is_two_way.then_some((to, from)));
+            }
+        }
+        directions
+    }
+}
+
+impl Plan {
+    /// # Errors
+    /// Which limit the plan exceeds, as a sentence.
+    pub fn check_limits(&self) -> Result<(), String> {
+        if self.steps.len() > STEPS_MAX {
+            return Err(format!(
+                "It has {} steps, but a link can have at most {STEPS_MAX}.",
+                self.steps.len()
+            ));
+        }
+        if self.duration_ms > DURATION_MAX_MS {
+            return Err(format!(
+                "It takes {} seconds, but a link can take at most {}.",
+                self.duration_ms.div_ceil(1_000),
+                DURATION_MAX_MS / 1_000
+            ));
+        }
+        Ok(())
+    }
+
+    /// The same plan with settings that the visitor has chosen. They hold from the start, and no step changes them.
+    pub fn with_fixed(&self, fixed: &Change) -> Self {
+        let mut plan = self.clone();
+        plan.settings = self.settings.changed(fixed).unwrap_or(plan.settings);
+        for step in &mut plan.steps {
+            if let Action::Configure(change) = &mut step.action {
+                *change = change.only(|name| !fixed.has(name));
+            }
+        }
+        plan
+    }
+}

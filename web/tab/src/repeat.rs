@@ -1,0 +1,381 @@
+//! Runs the [plan](model::experiments::repeat) of a link on real nodes.
+//!
+//! Each opening of such a link gets a new, temporary cluster. A second run repairs that cluster, so that the visitor sees both
+//! runs together. If its members or disks are beyond repair, the page loads again, and the run begins in a new cluster.
+
+use std::cell::{Cell, RefCell};
+
+use futures_channel::mpsc;
+use futures_util::StreamExt;
+use futures_util::future::{AbortHandle, abortable, join_all};
+
+use crate::control::Control;
+use crate::control::timer::Timer;
+use crate::error::{browser_error, warn_if_failed};
+use crate::page::{json, lesson_cluster, stored_settings, window};
+use browser::clock::ticking_ms;
+use browser::web_storage;
+use model::cluster::membership::Goal;
+use model::experiments::repeat::cast::Cast;
+use model::experiments::repeat::{Action, Plan, Progress, Step, Verb};
+use model::experiments::write_rate::WriteRate;
+use model::protocol::storage_keys::session;
+use model::settings::Settings;
+use model::settings::address::Address;
+use model::{ApiError, Change, Code, FaultyLink, NodeStatus, Place, State, Stored};
+
+/// How often a run looks at its clock, in milliseconds.
+const TICK_MS: f64 = 25.0;
+/// How long a step waits for a node that fits its role: this many election timeouts, but at least this many milliseconds.
+const WAIT_TIMEOUTS: f64 = 10.0;
+const WAIT_LEAST_MS: f64 = 10_000.0;
+
+pub struct Repeat {
+    plan: Plan,
+    /// The settings that the visitor had chosen when the last run began.
+    fixed: RefCell<Change>,
+    /// The settings as this module has left them. What differs from these is the visitor's choice.
+    left: RefCell<Settings>,
+    is_requested: Cell<bool>,
+    /// Whether a run has begun. A damaged disk shows only when its node restarts.
+    has_run: Cell<bool>,
+    running: Cell<Option<AbortHandle>>,
+}
+
+impl Repeat {
+    /// If the address has a plan, returns it with the settings of a new cluster. An invalid plan opens no cluster.
+    pub(crate) fn open(address: &Address) -> Option<(Settings, Option<Self>)> {
+        let plan = match Plan::of_address(address)? {
+            Ok(plan) => plan,
+            Err(why) => {
+                let refused = Settings {
+                    unclear_target: Some(why),
+                    ..Settings::default()
+                };
+                return Some((refused, None));
+            }
+        };
+        let requested = take_request();
+        let fixed = requested.clone().unwrap_or_default();
+        let start = plan.with_fixed(&fixed).settings;
+        let settings = Settings {
+            cluster: lesson_cluster::new_temporary(),
+            nodes: start.nodes,
+            archive: start.archive,
+            durability: start.durability,
+            ..Settings::default()
+        };
+        // As the cluster's own settings, they also reach a node that moves to another tab.
+        stored_settings::store(&settings.cluster, None, &Change::to(&start));
+        let repeat = Self {
+            plan,
+            fixed: RefCell::new(fixed),
+            left: RefCell::new(start),
+            is_requested: Cell::new(requested.is_some()),
+            has_run: Cell::default(),
+            running: Cell::default(),
+        };
+        Some((settings, Some(repeat)))
+    }
+
+    /// The settings that the visitor has chosen for the next run.
+    pub fn fixed(&self, control: &Control) -> Change {
+        // Until the tab has joined the cluster, it doesn't have the plan's settings.
+        let chosen = control.peers.connection().map(|_| {
+            let own = control.peers.page.layers().own();
+            self.left.borrow().less(&Change::to(&own))
+        });
+        self.fixed.borrow().clone().then(chosen.unwrap_or_default())
+    }
+
+    /// Whether the page was loaded again for a run that hasn't begun yet.
+    pub fn is_requested(&self) -> bool {
+        self.is_requested.get()
+    }
+
+    pub fn plan(&self) -> &Plan {
+        &self.plan
+    }
+
+    /// Runs the plan, and reports each change of its progress. The writes stop at its end, and its faults stay.
+    pub async fn run(&self, control: &'static Control, report: &dyn Fn(Progress)) {
+        let (run, handle) = abortable(self.prepare_and_run(control, report));
+        self.running.set(Some(handle));
+        let outcome = match run.await {
+            Ok(Ok(())) => Progress::Finished,
+            Ok(Err(Failure { step, why })) => Progress::Failed { step, why },
+            Err(_) => Progress::Stopped,
+        };
+        // A page that has closed has no writes to stop.
+        _ = control.counter.switch(false).await;
+        self.left.replace(control.peers.page.layers().own());
+        report(outcome);
+    }
+
+    pub fn stop(&self) {
+        if let Some(running) = self.running.take() {
+            running.abort();
+        }
+    }
+
+    async fn prepare_and_run(
+        &self,
+        control: &'static Control,
+        report: &dyn Fn(Progress),
+    ) -> Result<(), Failure> {
+        report(Progress::Preparing);
+        let failure = |step| {
+            move |error: ApiError| Failure {
+                step,
+                why: error.message,
+            }
+        };
+        let (mut run, plan) = self.prepare(control).await.map_err(failure(None))?;
+        report(Progress::Running(0));
+        let mut last_ms = 0;
+        for (position, step) in plan.steps.iter().enumerate() {
+            let done = async {
+                run.wait_since_last_step(step.at_ms - last_ms).await?;
+                let ids = run.choose(&step.action).await?;
+                report(Progress::Running(position + 1));
+                run.perform(&step.action, ids).await
+            };
+            done.await.map_err(failure(Some(position)))?;
+            last_ms = step.at_ms;
+        }
+        // After the last step, a lesson only ends the run early.
+        _ = run.wait_since_last_step(plan.duration_ms - last_ms).await;
+        Ok(())
+    }
+
+    /// Brings the cluster into the state in which the plan begins.
+    async fn prepare(&self, control: &'static Control) -> Result<(Run, Plan), ApiError> {
+        let page = control.peers.page;
+        page.ready().await?;
+        let fixed = self.fixed(control);
+        let plan = self.plan.with_fixed(&fixed);
+        self.fixed.replace(fixed.clone());
+        let mut run = Run::new(control)?;
+        run.tick().await?;
+        let repaired = run.repair().await;
+        let status = control.status();
+        let members = status.ids(|node| node.member);
+        let damages = |step: &Step| {
+            matches!(
+                step.action,
+                Action::Nodes(Verb::DamageWal | Verb::DamageSnapshot, _)
+            )
+        };
+        let is_damaged = self.has_run.replace(true) && plan.steps.iter().any(damages);
+        let is_usable = repaired.is_ok()
+            && !is_damaged
+            && members.len() as u64 == plan.settings.nodes
+            && status.newest_quorum().voters().len() == members.len()
+            && !status.nodes.iter().any(NodeStatus::has_lost_its_disk);
+        // If the page has just been loaded for this run, loading it again wouldn't help.
+        if !self.is_requested.replace(false) && !is_usable {
+            request_run(&fixed);
+            window::reload();
+            return std::future::pending().await;
+        }
+        repaired?;
+        let change = page.layers().own().less(&Change::to(&plan.settings));
+        if !change.is_empty() {
+            control.settings.configure(change).await?;
+        }
+        run.wait_for(Run::check_health).await?;
+        run.set_writes(plan.writes).await?;
+        run.last_step_ms = ticking_ms();
+        Ok((run, plan))
+    }
+}
+
+struct Failure {
+    /// `None` for the preparation.
+    step: Option<usize>,
+    why: String,
+}
+
+struct Run {
+    control: &'static Control,
+    cast: Cast,
+    /// When the last step began, on the clock of [`ticking_ms`].
+    last_step_ms: f64,
+    /// The timer keeps its pace while the tab is hidden.
+    ticks: mpsc::Receiver<()>,
+    _timer: Timer,
+}
+
+impl Run {
+    fn new(control: &'static Control) -> Result<Self, ApiError> {
+        let (sender, ticks) = mpsc::channel(0);
+        let sender = RefCell::new(sender);
+        // While the last tick is still unread, the next one is dropped.
+        let timer = Timer::start(TICK_MS, move |_| _ = sender.borrow_mut().try_send(()));
+        Ok(Self {
+            control,
+            cast: Cast::default(),
+            last_step_ms: 0.0,
+            ticks,
+            _timer: timer.map_err(browser_error("Its timer did not start"))?,
+        })
+    }
+
+    /// Waits for a moment. Fails if something else now causes faults in the cluster.
+    async fn tick(&mut self) -> Result<(), ApiError> {
+        self.ticks.next().await;
+        let layers = self.control.peers.page.layers();
+        if layers.activities().iter().any(|it| it.kind.is_exclusive()) {
+            return Err(ApiError::new(
+                Code::Busy,
+                "A lesson or a measurement is running.",
+            ));
+        }
+        Ok(())
+    }
+
+    /// A step that had to wait delays the later ones, so that the gaps between them stay the same.
+    async fn wait_since_last_step(&mut self, gap_ms: u32) -> Result<(), ApiError> {
+        while ticking_ms() < self.last_step_ms + f64::from(gap_ms) {
+            self.tick().await?;
+        }
+        Ok(())
+    }
+
+    /// Tries until `attempt` succeeds. If that takes too long, fails with its last reason.
+    async fn wait_for<T>(
+        &mut self,
+        attempt: impl Fn(&Self) -> Result<T, String>,
+    ) -> Result<T, ApiError> {
+        let timeout_ms = self.control.peers.page.settings().timeout_ms() as f64;
+        let limit_ms = (WAIT_TIMEOUTS * timeout_ms).max(WAIT_LEAST_MS);
+        // Ticks don't count the time in which the tab was frozen.
+        let mut waited_ms = 0.0;
+        loop {
+            match attempt(self) {
+                Ok(found) => return Ok(found),
+                Err(why) if waited_ms >= limit_ms => {
+                    let sentence =
+                        format!("{why} That didn't change within {} s.", limit_ms / 1_000.0);
+                    return Err(ApiError::new(Code::Timeout, sentence));
+                }
+                Err(_) => self.tick().await?,
+            }
+            waited_ms += TICK_MS;
+        }
+    }
+
+    async fn choose(&mut self, action: &Action) -> Result<Vec<u64>, ApiError> {
+        let roles = action.nodes();
+        let choose = |run: &Self| {
+            let faults = run.control.peers.links.borrow().faults();
+            run.cast.choose(&roles, &run.control.status(), &faults)
+        };
+        let ids = self.wait_for(choose).await?;
+        self.last_step_ms = ticking_ms();
+        Ok(ids)
+    }
+
+    async fn perform(&mut self, action: &Action, mut ids: Vec<u64>) -> Result<(), ApiError> {
+        let control = self.control;
+        match action {
+            Action::Writes(rate) => self.set_writes(*rate).await?,
+            Action::Configure(change) if change.is_empty() => {}
+            Action::Configure(change) => control.settings.configure(change.clone()).await?,
+            Action::Nodes(verb, _) => {
+                let results = join_all(ids.iter().map(|id| self.act(*verb, *id))).await;
+                results.into_iter().collect::<Result<(), _>>()?;
+            }
+            Action::Disk(_, fault) => control.disks.set_fault(ids[0], *fault).await?,
+            &Action::Links(ref ways, fault) => {
+                let members = control.status().ids(|node| node.member);
+                let directions = ways.directions(&ids, &members).into_iter();
+                let links = directions.map(|(from, to)| FaultyLink { from, to, fault });
+                control.links.set(links.collect()).await?;
+            }
+            Action::HealAll => control.links.heal().await?,
+            Action::AddLearner => {
+                let goal = Goal::Add {
+                    id: None,
+                    learner: true,
+                };
+                ids.push(control.members.change(goal).await?);
+            }
+        }
+        self.cast.push(ids);
+        Ok(())
+    }
+
+    async fn act(&self, verb: Verb, id: u64) -> Result<(), ApiError> {
+        let Control {
+            nodes,
+            members,
+            disks,
+            ..
+        } = self.control;
+        let goal = match verb {
+            Verb::Crash => return nodes.crash(id).await,
+            Verb::ShutDown => return nodes.stop_for_good(id).await,
+            // It succeeds even if the node finds its disk damaged. That is a result, which the list shows.
+            Verb::Restart => return nodes.restart_each(&[id]).await,
+            Verb::Pause => return nodes.pause(id, None).await,
+            Verb::Resume => return nodes.resume(id).await,
+            Verb::Wipe => return members.crash_and_wipe(id).await,
+            Verb::DamageWal => return disks.corrupt(id, Stored::Wal, Place::Last).await,
+            Verb::DamageSnapshot => return disks.corrupt(id, Stored::Snapshot, Place::Last).await,
+            Verb::Lead => Goal::TransferLeader(id),
+            Verb::Promote => Goal::Promote(id),
+            Verb::Remove => Goal::Remove(id),
+            Verb::Replace => Goal::Replace(id),
+        };
+        members.change(goal).await.map(drop)
+    }
+
+    async fn set_writes(&self, rate: Option<WriteRate>) -> Result<(), ApiError> {
+        let counter = self.control.counter;
+        if let Some(rate) = rate {
+            counter.set_rate(rate);
+        }
+        counter.switch(rate.is_some()).await
+    }
+
+    async fn repair(&self) -> Result<(), ApiError> {
+        let control = self.control;
+        if !control.peers.links.borrow().faults().is_empty() {
+            control.links.heal().await?;
+        }
+        for id in control.status().ids(|node| node.state == State::Paused) {
+            control.nodes.resume(id).await?;
+        }
+        control.disks.repair_all().await?;
+        control.nodes.start_all().await
+    }
+
+    fn check_health(&self) -> Result<(), String> {
+        let status = self.control.status();
+        let mut members = status.nodes.iter().filter(|node| node.member);
+        let follows =
+            |node: &NodeStatus| node.state == State::Running && node.leader == status.leader;
+        if status.leader != 0 && members.all(follows) {
+            Ok(())
+        } else {
+            Err("Not all nodes follow one leader.".to_owned())
+        }
+    }
+}
+
+/// Lets the next page of this tab begin its run at once. A link can't ask for that.
+fn request_run(fixed: &Change) {
+    if let Some(storage) = web_storage::session() {
+        let stored =
+            json::to_string(fixed).and_then(|text| storage.set_item(session::RUN_AGAIN, &text));
+        warn_if_failed("run the experiment again", stored);
+    }
+}
+
+fn take_request() -> Option<Change> {
+    let storage = web_storage::session()?;
+    let text = storage.get_item(session::RUN_AGAIN).ok()??;
+    storage.remove_item(session::RUN_AGAIN).ok()?;
+    json::from_str(&text)
+}
