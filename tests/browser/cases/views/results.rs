@@ -224,7 +224,7 @@ pub async fn another_tab_sees_the_leaders_tab_close(case: &Case) -> Result<()> {
     has_row(staying, "pre_vote=off").await?;
     staying.claims("failover", "TabClosed").await?;
     let title = format!("Node {leader}, the leader, crashed with its tab.");
-    staying.says_all("failover", &[&title, "took over"]).await?;
+    staying.says_all("failover", &[&title, "won term"]).await?;
     let first = &rows(staying).await?[0];
     ensure!(
         first.kind == "setting",
