@@ -51,8 +51,6 @@ pub struct WriteSeries {
     /// How many writes have no answer yet.
     #[serde(skip)]
     pending: u64,
-    #[serde(skip)]
-    changed_ms: Option<f64>,
 }
 
 impl WriteSeries {
@@ -115,10 +113,6 @@ impl WriteSeries {
         let Some(outage) = self.open.take().filter(is_outage) else {
             return;
         };
-        self.changed_ms = Some(
-            self.changed_ms
-                .map_or(outage.from_ms, |ms| ms.min(outage.from_ms)),
-        );
         if self.outages.len() == OUTAGES_MAX {
             let mut lengths = Vec::from_iter(self.outages.iter().map(Outage::length_ms));
             let (_, &mut median_ms, _) =
@@ -159,11 +153,6 @@ impl WriteSeries {
     /// The same for the writes that have failed, or have got no answer in time.
     pub fn failed(&self, from_ms: f64, to_ms: f64) -> &[Group] {
         self.failed.between(from_ms, to_ms)
-    }
-
-    /// The beginning of the earliest outage that has ended since the last call.
-    pub fn take_changed_ms(&mut self) -> Option<f64> {
-        self.changed_ms.take()
     }
 
     /// Forgets everything after a moment.

@@ -46,10 +46,8 @@ fn outages(series: &WriteSeries) -> Vec<(f64, f64, bool)> {
 
 #[test]
 fn an_outage_lasts_from_the_first_waiting_write_to_the_next_acknowledgement() {
-    let mut series = steady(0.0, 10_000.0, 2_010.0..2_700.0);
+    let series = steady(0.0, 10_000.0, 2_010.0..2_700.0);
     assert_eq!(outages(&series), [(2_050.0, 2_705.0, true)]);
-    assert_eq!(series.take_changed_ms(), Some(2_050.0));
-    assert_eq!(series.take_changed_ms(), None);
     assert_eq!(series.outages(2_800.0, 9_000.0).count(), 0);
     assert!(series.was_writing(9_999.0) && !series.was_writing(13_000.0));
 }
