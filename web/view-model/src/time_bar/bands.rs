@@ -161,7 +161,14 @@ pub fn phases(history: &History, id: u64, span: Span) -> Vec<Stretch<Phase>> {
             .at(id, from_ms)
             .filter(|known| !known.is_gap && !history.infers_points);
         let sampled_turn = sample.node(id).map(|node| node.as_of.turn);
-        let known = known.filter(|known| Some(known.position) >= sampled_turn);
+        // A newer sample counts only where the record of that epoch ends, because it may show the end of an earlier epoch.
+        let next_epoch = lanes
+            .after(id, from_ms)
+            .next()
+            .map(|next| next.position.epoch);
+        let known = known.filter(|known| {
+            Some(known.position) >= sampled_turn || Some(known.position.epoch) == next_epoch
+        });
         let mut phase = known.and_then(Phase::from_points).or(sampled);
         for next in lanes
             .after(id, from_ms)
