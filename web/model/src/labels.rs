@@ -11,6 +11,9 @@ macro_rules! label {
     (browser_tabs) => {
         "Browser tabs"
     };
+    (clear) => {
+        "Clear"
+    };
     (cut_off) => {
         "Cut off"
     };

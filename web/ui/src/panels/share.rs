@@ -68,7 +68,8 @@ impl Sharing {
         }
         let rest = untrack(|| self.capture()).plan.link().map_err(|why| {
             ApiError::bad_argument(format!(
-                "This experiment doesn't fit into a link. {why} Press “Clear”, and do a shorter one."
+                "This experiment doesn't fit into a link. {why} Press “{}”, and do a shorter one.",
+                model::label!(clear)
             ))
         })?;
         address::with_rest(&rest)

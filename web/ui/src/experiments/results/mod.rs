@@ -170,7 +170,7 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
                     hidden=shown.viewing
                     on:click=clear
                 >
-                    "Clear"
+                    {model::label!(clear)}
                 </button>
             </div>
             <ol node_ref=list on:pointermove=hold on:pointerleave=move |_| release()>
