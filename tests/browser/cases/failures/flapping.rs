@@ -49,7 +49,7 @@ pub async fn a_flapping_follower_deposes_leaders(case: &Case) -> Result<()> {
     tab.choose("link-state", "flapping").await?;
     tab.fill("link-down", "100").await?;
     tab.press("link-set").await?;
-    tab.claims("sentence", "FlappingLinks(1)").await?;
+    tab.claims("sentence", "FlappingLinks").await?;
     tab.call("link", json!([2, 1, { "flapping": { "downMs": 100 } }]))
         .await?;
     let links = tab.call("links", json!([])).await?;

@@ -8,9 +8,10 @@ pub fn series(writes: impl IntoIterator<Item = (f64, f64, bool)>) -> WriteSeries
     for (sent_ms, latency_ms, is_acknowledged) in writes {
         let at_ms = sent_ms + latency_ms;
         events.push((sent_ms, WriteEvent::Sent { at_ms: sent_ms }));
-        events.push(match is_acknowledged {
-            true => (at_ms, WriteEvent::Acknowledged { sent_ms, at_ms }),
-            false => (at_ms, WriteEvent::Failed { sent_ms, at_ms }),
+        events.push(if is_acknowledged {
+            (at_ms, WriteEvent::Acknowledged { sent_ms, at_ms })
+        } else {
+            (at_ms, WriteEvent::Failed { sent_ms, at_ms })
         });
     }
     events.sort_by(|a, b| a.0.total_cmp(&b.0));
