@@ -1,7 +1,7 @@
 //! Makes the manual's pictures of the main page. Those of a feature are made beside its cases.
 
-use crate::views::timeline;
 use crate::windows::{counts_on, open_all};
+use crate::{runs::repeated, views::timeline};
 use base64::prelude::*;
 use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
@@ -179,9 +179,15 @@ pub async fn pictures_of_the_tour(case: &Case) -> Result<()> {
 
 /// The picture that *Save picture* makes of the README's experiment.
 pub async fn pictures_of_the_timeline(case: &Case) -> Result<()> {
-    let tab = case.open_at(&case.server.page("")).await?;
+    let readme = std::fs::read_to_string(path("timeline").with_file_name("../../README.md"))?;
+    let link = readme
+        .find("?begin#repeat=")
+        .and_then(|at| readme[at..].split(')').next());
+    let tab = case
+        .open_at(&case.server.page(link.context("the README has no link")?))
+        .await?;
     tab.on_screen(Screen::new(1280, 800, false)).await?;
-    timeline::flapping_follower(&tab, 5).await?;
+    repeated::run(&tab, "Finished").await?;
     timeline::save(&tab, "timeline-svg").await?;
     let svg: String = tab.query("return harness.file.text()").await?;
     Ok(std::fs::write(path("timeline").with_extension("svg"), svg)?)

@@ -6,8 +6,8 @@ use tabraft_browser_tests::storage;
 
 use crate::views::results::{has_row, rows};
 
-/// Longer than any link in this file takes, with its waits for a leader.
-const RUN: Duration = Duration::from_secs(60);
+/// Longer than any link in these tests takes, with its waits for a leader.
+const RUN: Duration = Duration::from_secs(120);
 
 async fn open_plan(case: &Case, plan: &str) -> Result<Tab> {
     case.open_at(&case.server.page(&format!("?begin#repeat=1/{plan}&end")))
@@ -15,7 +15,7 @@ async fn open_plan(case: &Case, plan: &str) -> Result<Tab> {
 }
 
 /// Presses the card's button, and returns what the card says when the run has ended.
-async fn run(tab: &Tab, outcome: &str) -> Result<String> {
+pub async fn run(tab: &Tab, outcome: &str) -> Result<String> {
     tab.press("repeat-run").await?;
     tab.claims("repeat-progress", "Running").await?;
     ends(tab, outcome).await

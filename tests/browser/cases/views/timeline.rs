@@ -52,7 +52,7 @@ async fn writes_go_on(tab: &Tab, more: u64) -> Result<()> {
 
 /// Lets a follower's network flap without pre-vote until it has forced some elections. Then switches pre-vote on, heals the
 /// network, and crashes and restarts the leader. Uses only the mouse. Returns that follower, and the leader that has crashed.
-pub async fn flapping_follower(tab: &Tab, elections: usize) -> Result<(u64, u64)> {
+async fn flapping_follower(tab: &Tab) -> Result<(u64, u64)> {
     let follower = tab.healthy(3).await? % 3 + 1;
     for button in [
         "open-settings",
@@ -68,10 +68,11 @@ pub async fn flapping_follower(tab: &Tab, elections: usize) -> Result<(u64, u64)
     switch_pre_vote(tab).await?;
     writes_go_on(tab, 40).await?;
     choose_in_menu(tab, follower, "flap").await?;
-    tab.until(&format!(
-        "{DOWNTIMES}.filter((seconds) => seconds > 0.4).length >= {elections}"
-    ))
-    .await?;
+    // A busy machine has downtimes without elections, too.
+    let forced = r"the('results').textContent.match(/forced (\d+) election/)?.[1]";
+    tab.until(&format!("{forced} >= 2")).await?;
+    tab.until(&format!("{DOWNTIMES}.some((seconds) => seconds > 0.3)"))
+        .await?;
     switch_pre_vote(tab).await?;
     // The follower may still have raised its term before the change. After that, its network goes down twice more.
     writes_go_on(tab, 60).await?;
@@ -106,12 +107,14 @@ pub async fn save(tab: &Tab, button: &str) -> Result<()> {
 pub async fn timeline_shows_a_flapping_follower(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     tab.on_screen(Screen::new(1366, 650, false)).await?;
-    let (follower, leader) = flapping_follower(&tab, 2).await?;
+    let (follower, leader) = flapping_follower(&tab).await?;
     let lane = |id| format!("document.querySelector('[data-lane=\"{id}\"]').textContent");
     tab.until(&format!("{}.includes('flapping network')", lane(follower)))
         .await?;
+    tab.press("zoom-30s").await?;
     tab.until(&format!("/crashed/.test({})", lane(leader)))
         .await?;
+    tab.press("zoom-all").await?;
 
     tab.press("timeline-mark-2").await?;
     let open_row = "document.querySelector('.result-list li.open')";

@@ -90,8 +90,7 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
         let is_new = |row: &&Row| seen.get().is_some_and(|seen| row.id > seen);
         rows.read().iter().filter(is_new).count()
     });
-    let choose =
-        move |id| chosen.update(|chosen| *chosen = Some(id).filter(|_| *chosen != Some(id)));
+    let choose = move |id| chosen.update(|chosen| *chosen = (*chosen != Some(id)).then_some(id));
     // A test id must be unique, so only the newest row of each kind has it.
     let newest_with = move |has: fn(&Row) -> bool| {
         Memo::new(move |_| rows.read().iter().rfind(|row| has(row)).map(|row| row.id))
