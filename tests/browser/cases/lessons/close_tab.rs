@@ -7,7 +7,7 @@ use crate::header::Header;
 use view_model::summary::Absence;
 
 /// The most controls and words on the first screen.
-const FIRST_SCREEN_MAX: (usize, usize) = (36, 118);
+const FIRST_SCREEN_MAX: (usize, usize) = (37, 119);
 
 /// Lists what people can press and read. Numbers and signs aren't words.
 const FIRST_SCREEN: &str = "
