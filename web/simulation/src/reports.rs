@@ -114,9 +114,17 @@ impl Stage {
     fn answer_client(&mut self) {
         let Some(client) = self.client else { return };
         let channel = names::client_channel(&self.begin.cluster, client);
+        if !self.world.mailbox.is_empty() {
+            self.tell(&FromSimulation::Clock(self.moment_ms()));
+        }
         for envelope in std::mem::take(&mut self.world.mailbox) {
             port::send_bytes(&channel, &envelope.encode());
         }
+    }
+
+    /// Slow time moves in fractions of a millisecond, too.
+    fn moment_ms(&self) -> f64 {
+        self.world.agenda.now() as f64 + self.due_ms.clamp(0.0, 0.999)
     }
 
     /// Sends the time, and which nodes run.
@@ -131,8 +139,7 @@ impl Stage {
             });
         }
         self.publish_lost_disks();
-        // Slow time moves in fractions of a millisecond, too.
-        self.moment.ms = self.world.agenda.now() as f64 + self.due_ms.clamp(0.0, 0.999);
+        self.moment.ms = self.moment_ms();
         self.moment.running = running.iter().copied().collect();
         self.moment.scenario_links =
             super::stage::shifted(self.scenario_links(), self.begin.unix_ms);

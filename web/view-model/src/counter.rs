@@ -4,6 +4,7 @@ use std::iter::repeat_n;
 
 use crate::text::figures::{count, grouped};
 use model::experiments::ledger::{Ledger, Outcome, PERIODS_MAX, TICK_MS};
+use model::experiments::write_rate::WriteRate;
 
 /// One for each of the last seconds, oldest first.
 pub fn bars(ledger: &Ledger) -> Vec<Outcome> {
@@ -73,9 +74,13 @@ pub fn total(ledger: &Ledger, verdict: Verdict) -> String {
 }
 
 /// The line below the bars.
-pub fn remark(ledger: &Ledger, now_ms: f64) -> Option<String> {
+pub fn remark(ledger: &Ledger, rate: WriteRate, now_ms: f64) -> Option<String> {
     if ledger.is_stalled(now_ms) {
         return Some("The counter waits until the browser lets a tab write".to_owned());
+    }
+    // The faster writes measure a downtime more exactly, and the list gives their figure.
+    if rate == WriteRate::Fast && ledger.is_on && !ledger.is_waiting() {
+        return Some("Only one write per second is counted here".to_owned());
     }
     main_wait(ledger, now_ms)
 }
@@ -187,7 +192,7 @@ fn a_short_wait_shows_but_does_not_replace_a_long_one() {
         }
         (
             bars(&ledger).iter().filter(|bar| bar.is_wait()).count(),
-            remark(&ledger, now_ms).unwrap_or_default(),
+            remark(&ledger, WriteRate::Slow, now_ms).unwrap_or_default(),
         )
     };
     assert_eq!(write(1, 10, Outcome::NoAnswer), (0, String::new()));

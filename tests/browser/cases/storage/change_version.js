@@ -2,7 +2,8 @@
 // written it. Without it, the frame is damaged.
 harness.changeVersion = (frame, isNewer) => {
   const changed = new Uint8Array(frame).slice();
-  changed[5] += 1;
+  // The frame may be several versions older than this build.
+  changed[5] += 50;
   if (!isNewer) return changed;
   let crc = ~0;
   for (const byte of [...changed.subarray(0, 12), ...changed.subarray(16)]) {

@@ -33,6 +33,11 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, monkey::monkey).seeded(monkey::seeds),
     entry!(CHROMIUM of ALL, time_bar::look_back),
     entry!(CHROMIUM, timeline::timeline_shows_a_flapping_follower),
+    entry!(
+        CHROMIUM,
+        timeline::timeline_of_a_simulation_and_its_recording
+    )
+    .quick(),
     entry!(CHROMIUM of ALL, log_entry::entry_of_the_log),
     entry!(CHROMIUM of ALL, replica_differences::replicas_differ),
     entry!(CHROMIUM of BOTH, logs::logs_scroll),

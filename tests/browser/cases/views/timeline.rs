@@ -165,3 +165,40 @@ pub async fn timeline_shows_a_flapping_follower(case: &Case) -> Result<()> {
     tab.bring_axe().await?;
     look(&tab, "timeline").await.map(drop)
 }
+
+/// A simulated write takes simulated time. A recording has the same timeline, and its picture can be saved.
+pub async fn timeline_of_a_simulation_and_its_recording(case: &Case) -> Result<()> {
+    let tab = case.open("main", "&engine=sim&seed=3").await?;
+    let leader = tab.healthy(3).await?;
+    tab.call("crash", json!([leader])).await?;
+    tab.execute("for (let n = 0; n < 30; n++) await tabraft.put('k', `${n}`)")
+        .await?;
+    tab.press("show-timeline").await?;
+    let has_writes = "the('timeline').firstElementChild.ariaLabel.startsWith('30 writes')";
+    tab.until(has_writes).await?;
+    let above_floor = "const box = (it) => it.getBoundingClientRect();
+        const floor = box([...the('timeline').querySelectorAll('text')].find((it) => it.textContent.startsWith('≤')));
+        return floor.top + floor.height / 2 - box(the('timeline').querySelector('[data-part=writes] > path')).bottom";
+    let pixels: f64 = tab.query(above_floor).await?;
+    ensure!(pixels > 3.0, "the fastest write is {pixels} px above 1 ms");
+
+    let viewer = case.open_healthy(3, "").await?;
+    viewer
+        .execute("for (let n = 0; n < 30; n++) await tabraft.put('k', `${n}`)")
+        .await?;
+    viewer
+        .call("crash", json!([viewer.healthy(3).await?]))
+        .await?;
+    viewer.claims("failover", "Crashed").await?;
+    viewer.execute("const saved = await tabraft.exportRun(); await tabraft.put('k', 'later'); await tabraft.openRun(saved)").await?;
+    viewer.press("show-timeline").await?;
+    viewer.until(has_writes).await?;
+    viewer.press("timeline-mark-1").await?;
+    save(&viewer, "timeline-svg").await?;
+    let text: String = viewer.query("return harness.file.text()").await?;
+    ensure!(
+        text.contains("A recording of") && text.contains("the leader, crashed"),
+        "{text}"
+    );
+    Ok(())
+}

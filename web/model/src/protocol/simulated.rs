@@ -120,6 +120,8 @@ pub enum FromSimulation {
     /// The program has started. It has these bugs, which people can plant.
     Ready(Vec<Mistake>),
     Moment(Box<Moment>),
+    /// The virtual time in milliseconds, sent before answers to the client. Otherwise they would seem to come at the last [`Moment`].
+    Clock(f64),
     /// Sent before the first [`Moment`] after a jump in time.
     Jumped(Box<Jump>),
     /// A saved run, or why it can't be saved.

@@ -103,6 +103,7 @@ impl Time {
                         self.fail(error.code, error.message);
                     }
                 }
+                Ok(FromSimulation::Clock(ms)) => clock::set_cluster_ms(self.unix_ms(ms)),
                 Ok(FromSimulation::Jumped(jump)) => on_jump(*jump),
                 Ok(FromSimulation::Saved(saved)) => {
                     _ = self.saved.take().map(|caller| caller.send(saved))

@@ -4,13 +4,15 @@
 
 use std::collections::BTreeMap;
 
-use super::row::{Effect, Row};
+use super::row::{Cause, Effect, Row};
 use crate::history::writes::{Outage, WriteSeries};
 
 /// *Keep writing* makes a write at least once a second. So a write meets a fault within this many milliseconds.
 const NOTICED_WITHIN_MS: f64 = 1_250.0;
 /// An outage that still lasts is only shown from this length on, in milliseconds. Most are over sooner.
 const LASTING_MIN_MS: f64 = 1_000.0;
+/// A shorter time without elections says little, in milliseconds.
+const CALM_MIN_MS: f64 = 5_000.0;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Downtime {
@@ -20,6 +22,8 @@ pub struct Downtime {
     pub counted_in: Option<u32>,
     /// How many of the row's elections happened while this tab wasn't writing.
     pub unobserved: usize,
+    /// If a series of elections has ended with this change of settings: the milliseconds until the next row, and its number.
+    pub calm: Option<(f64, u32)>,
 }
 
 impl Downtime {
@@ -41,8 +45,11 @@ pub(super) fn update(rows: &mut [Row], writes: &WriteSeries) {
         let next_ms = rows
             .get(position + 1)
             .map_or(f64::INFINITY, |next| next.at_ms);
+        let mut downtime = Downtime {
+            calm: calm(rows, position),
+            ..Downtime::default()
+        };
         let row = &mut rows[position];
-        let mut downtime = Downtime::default();
         for (from_ms, to_ms) in spans(row, next_ms) {
             let Some(outage) = longest(writes, &row.downtime.outages, from_ms, to_ms) else {
                 downtime.unobserved += usize::from(!writes.was_writing(from_ms));
@@ -61,6 +68,18 @@ pub(super) fn update(rows: &mut [Row], writes: &WriteSeries) {
         }
         row.downtime = downtime;
     }
+}
+
+fn calm(rows: &[Row], position: usize) -> Option<(f64, u32)> {
+    let [before, row, next] = rows.get(position.checked_sub(1)?..)?.first_chunk()?;
+    let (ms, between) = (next.at_ms - row.at_ms, row.at_ms..=next.at_ms);
+    let mut elections = rows.iter().flat_map(Row::elections);
+    let is_calm = matches!(row.cause, Cause::Settings { .. })
+        && before.elections().count() > 1
+        && ms >= CALM_MIN_MS
+        && next.cause != Cause::Unknown
+        && !elections.any(|(won_ms, _)| between.contains(&won_ms));
+    is_calm.then_some((ms, next.number))
 }
 
 /// The times in which the row says that no leader could acknowledge a write. `next_ms` is the time of the next row.

@@ -61,13 +61,13 @@ impl RowText {
     pub(super) fn add_elections(&mut self, row: &Row) {
         match Vec::from_iter(row.elections())[..] {
             [] => {}
-            [(_, election)] => self.add_election(election),
+            [(_, election)] => self.add_election(election, row.downtime.unobserved > 0),
             ref all @ [(first_ms, first), .., (last_ms, last)] => {
                 let span_ms = last_ms - first.lost_ms().unwrap_or(first_ms);
                 self.add_repeated(all, span_ms);
                 let winner = name(last.winner);
                 self.details.push(format!(
-                    "Node {winner} won the last one, for term {}.",
+                    "Node {winner} won the last election, for term {}.",
                     last.term
                 ));
             }
@@ -98,7 +98,7 @@ impl RowText {
             .extend(mechanism.map(|sentences| format!("The last time, n{}", &sentences[1..])));
     }
 
-    fn add_election(&mut self, election: &Election) {
+    fn add_election(&mut self, election: &Election, may_be_idle: bool) {
         let (winner, term) = (name(election.winner), election.term);
         let won = format!("Node {winner} won term {term}");
         let is_own_row = self.title.is_empty();
@@ -148,12 +148,18 @@ impl RowText {
         }
         let settings = election.settings.as_deref();
         self.details
-            .extend(settings.and_then(|settings| early_timeout(failover, settings)));
+            .extend(settings.and_then(|settings| early_timeout(failover, settings, may_be_idle)));
     }
 
     /// The figure is the downtime if a write has met the fault, and otherwise the time until the victory.
     pub(super) fn add_downtime(&mut self, row: &Row) {
         let downtime = &row.downtime;
+        if let Some((ms, next)) = downtime.calm {
+            let seconds = (ms / 1_000.0).floor();
+            self.say(format!(
+                "No election followed in the {seconds} s until row {next}."
+            ));
+        }
         if let Some(other) = downtime.counted_in {
             self.details.push(format!(
                 "Writes had stopped before, so row {other} counts that downtime."
@@ -324,12 +330,13 @@ fn victory(election: &Election, failover: &Failover) -> (String, String) {
 }
 
 /// Explains a failover that waited for an election timeout, and yet took less time than that.
-fn early_timeout(failover: &Failover, settings: &Settings) -> Option<String> {
+fn early_timeout(failover: &Failover, settings: &Settings, may_be_idle: bool) -> Option<String> {
     let timeout_ms = settings.timeout_ms();
     let is_early = failover.campaign_cause() == Some(CampaignCause::Timeout)
         && failover.shown_time().is_some()
         && failover.duration_ms()? < timeout_ms as f64;
-    let idle = labels::idle_heartbeat_ms(settings).map_or(String::new(), |ms| {
+    let idle_ms = labels::idle_heartbeat_ms(settings).filter(|_| may_be_idle);
+    let idle = idle_ms.map_or(String::new(), |ms| {
         format!(", and an idle leader sends one only every {ms} ms")
     });
     is_early.then(|| {

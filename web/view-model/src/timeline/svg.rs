@@ -17,6 +17,8 @@ use crate::time_bar::bands::{Phase, Stretch};
 
 const PALE: &str = r#"opacity=".35""#;
 const BOLD: &str = r#"font-weight="600""#;
+/// Keeps a text readable among dots.
+const HALO: &str = r##"class="stroke-surface" stroke="#ffffff" stroke-width="3" stroke-linejoin="round" paint-order="stroke""##;
 /// The room for a legend's symbol, and between two entries.
 const SYMBOL: f64 = 18.0;
 const BETWEEN: f64 = 10.0;
@@ -84,17 +86,20 @@ fn draw_downtimes(canvas: &mut Canvas, outages: &[Outage], layout: &Layout) {
     let mut outages = outages.to_vec();
     outages.sort_by(|a, b| b.length_ms().total_cmp(&a.length_ms()));
     let mut taken = Taken::default();
-    canvas.group(&format!(r#"data-part="downtimes" {BOLD}"#), |canvas| {
-        for outage in outages.iter().take(200) {
-            let at_least = if outage.is_over { "" } else { "≥ " };
-            let label = format!("{at_least}{}", seconds(outage.length_ms()));
-            let x = extent(layout, outage.from_ms, outage.to_ms, 2.0);
-            if let Some(x) = taken.take(x.start.midpoint(x.end), &label, &layout.axis) {
-                let y = (layout.y(outage.length_ms()) - 10.0).max(layout.scale.start - 3.0);
-                canvas.text((x, y), Anchor::Middle, canvas::BAD, &label);
+    canvas.group(
+        &format!(r#"data-part="downtimes" {BOLD} {HALO}"#),
+        |canvas| {
+            for outage in outages.iter().take(200) {
+                let at_least = if outage.is_over { "" } else { "≥ " };
+                let label = format!("{at_least}{}", seconds(outage.length_ms()));
+                let x = extent(layout, outage.from_ms, outage.to_ms, 2.0);
+                if let Some(x) = taken.take(x.start.midpoint(x.end), &label, &layout.axis) {
+                    let y = (layout.y(outage.length_ms()) - 10.0).max(layout.scale.start - 3.0);
+                    canvas.text((x, y), Anchor::Middle, canvas::BAD, &label);
+                }
             }
-        }
-    });
+        },
+    );
 }
 
 fn draw_axes(canvas: &mut Canvas, layout: &Layout, time: FormatTime) {
@@ -139,7 +144,7 @@ fn draw_writes(canvas: &mut Canvas, timeline: &Timeline, layout: &Layout) {
 /// The colour of a phase and of the words on it, and its name in the legend.
 fn look(phase: Phase) -> (Colour, Colour, &'static str) {
     match phase {
-        Phase::Leads { .. } => (canvas::LEADER, canvas::ON_DARK, "leader"),
+        Phase::Leads { .. } => (canvas::LEADER, canvas::ON_DARK, "leader and its term"),
         Phase::Runs => (canvas::GRID, canvas::TEXT, "follower"),
         Phase::Asks { .. } => (canvas::CANDIDATE, canvas::ON_CANDIDATE, "candidate"),
         Phase::PreVotes => (canvas::PRE_VOTE, canvas::TEXT, "pre-vote"),
@@ -348,7 +353,7 @@ fn legend(timeline: &Timeline, width: f64) -> Vec<Vec<(Symbol, &'static str)>> {
         (
             !timeline.acknowledged.is_empty(),
             Symbol::Dot,
-            "latency of a write",
+            "a write's start and latency",
         ),
         (has_ranges, Symbol::Range, "fastest to slowest of several"),
         (

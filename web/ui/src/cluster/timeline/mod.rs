@@ -63,6 +63,22 @@ fn Frame(
         player.run();
         zoomed.set(None);
     });
+    // A chosen row must have its mark in view.
+    let results = sources.controls.results;
+    Effect::new(move |_| {
+        let chosen = results.chosen.get();
+        untrack(|| {
+            let rows = results.shown.read();
+            let row = rows.iter().find(|row| Some(row.id) == chosen);
+            let is_outside = row.is_some_and(|row| {
+                row.at_ms < sources.span(zoomed.get()).from_ms
+                    || zoomed.get().is_some_and(|span| row.at_ms > span.to_ms)
+            });
+            if is_outside && is_open.get() {
+                time.zoom.set(Zoom::All);
+            }
+        });
+    });
     let room = NodeRef::new();
     let size = size_of(room);
     let action = ActionStatus::passing();

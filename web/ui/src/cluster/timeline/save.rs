@@ -24,7 +24,7 @@ pub fn SavePicture(
                 type="button"
                 data-testid="timeline-svg"
                 title="Saves the timeline as an SVG picture"
-                on:click=move |_| action.run(async move { save_text("tabraft-timeline.svg", file()) })
+                on:click=move |_| action.run_anyway(async move { save_text("tabraft-timeline.svg", file()) })
             >
                 "SVG"
             </button>
@@ -32,7 +32,7 @@ pub fn SavePicture(
                 type="button"
                 data-testid="timeline-png"
                 title="Saves the timeline as a PNG picture"
-                on:click=move |_| action.run(async move { save_png("tabraft-timeline.png", &file()).await })
+                on:click=move |_| action.run_anyway(async move { save_png("tabraft-timeline.png", &file()).await })
             >
                 "PNG"
             </button>

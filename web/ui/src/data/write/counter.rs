@@ -101,7 +101,7 @@ pub fn Counter(
                 <p class="seconds" aria-hidden="true">
                     {move || bars(&ledger.read()).into_iter().map(bar).collect_view()}
                 </p>
-                <p class="wait">{move || remark(&ledger.read(), browser::clock::wall_ms())}</p>
+                <p class="wait">{move || remark(&ledger.read(), rate.get().unwrap_or_default(), browser::clock::wall_ms())}</p>
                 <p class="explained" data-testid="counter-details" hidden=move || !is_explained.get()>
                     {move || is_explained.get().then(|| details(&ledger.read()))}
                 </p>

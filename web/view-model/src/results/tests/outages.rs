@@ -98,6 +98,26 @@ fn elections_under_one_fault_share_its_row() {
 }
 
 #[test]
+fn a_setting_that_no_election_follows_says_so() {
+    for is_calm in [true, false] {
+        let mut tab = Tab::with_lossy_follower();
+        tab.depose_three_times([true; 3]);
+        tab.script.now_ms += 1_000.0;
+        tab.configure(&Change::of(&[("pre_vote", "on")]));
+        tab.script.now_ms += 6_000.0;
+        if !is_calm {
+            tab.depose(2, 9);
+        }
+        tab.script.now_ms += 6_000.0;
+        tab.cut(&[]);
+        let rows = tab.rows();
+        let said = rows[2].ends_with("No election followed in the 12 s until row 4.");
+        assert_eq!(said, is_calm, "{rows:?}");
+        assert_eq!(rows.concat().contains("No election"), is_calm, "{rows:?}");
+    }
+}
+
+#[test]
 fn a_row_says_what_its_figure_measures() {
     let mut tab = Tab::with_lossy_follower();
     tab.depose_three_times([false; 3]);
@@ -126,6 +146,15 @@ fn a_row_says_what_its_figure_measures() {
         text.starts_with("0.71 s of downtime.") && text.contains("victory came after 0.64 s"),
         "{text}"
     );
+
+    // A leader that gets writes isn't idle.
+    let mut tab = Tab::new();
+    tab.write_during(450.0, |tab| {
+        tab.end(1, Ending::Crashed);
+        tab.elect(3, 380.0, CampaignCause::Timeout);
+    });
+    let text = tab.open(0);
+    assert!(text.contains("began at the last heartbeat."), "{text}");
 
     let mut tab = Tab::new();
     tab.write_during(5.0, |_| {});
