@@ -163,6 +163,17 @@ impl Lanes {
         (turn.epoch == epoch && !status.tab.is_empty()).then_some(&status.tab)
     }
 
+    /// The first moment at which any node is known to have ended with the tab of this node's epoch, or infinity.
+    pub(super) fn tab_end_ms(&self, node: u64, epoch: u64) -> f64 {
+        let tab = self.tab_of(node, epoch);
+        let ends_ms = self.nodes.iter().filter_map(|(id, lane)| {
+            let last = lane.back()?;
+            let is_there = tab.is_some() && self.tab_of(*id, last.position.epoch) == tab;
+            (is_there && last.ending == Some(Ending::TabClosed)).then_some(last.at_ms)
+        });
+        ends_ms.fold(f64::INFINITY, f64::min)
+    }
+
     /// The first moment at which an epoch is known to be over, or infinity.
     pub(super) fn end_ms(&self, node: u64, epoch: u64) -> f64 {
         let over = self.nodes.get(&node).and_then(|lane| {

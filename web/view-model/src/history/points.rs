@@ -88,6 +88,9 @@ impl Points {
             }
             let end_ms = self.lanes.end_ms(point.node, point.turn.epoch);
             from_ms = from_ms.min(end_ms).min(point.turn.stamp.ms());
+            if point.is_tab_end() {
+                from_ms = from_ms.min(self.lanes.tab_end_ms(point.node, point.turn.epoch));
+            }
         }
         let mut queues = Queues::default();
         for point in self.rewind(from_ms).into_iter().chain(new) {

@@ -274,8 +274,8 @@ fn a_moment_is_sampled_while_a_running_node_has_a_gap() {
     assert_eq!([2.0, 1.0, 0.0].map(is_sampled), [false, true, false]);
 }
 
-/// Nodes 1 and 2 in tab A, and node 3 in tab B. Both tabs are found closed after second 4.
-fn closed_tabs() -> History {
+/// Nodes 1 and 2 in tab A, and node 3 in tab B.
+fn two_tabs() -> History {
     let (mut history, mut status) = (History::default(), led(1, 2));
     for (node, tab) in status.nodes.iter_mut().zip(["A", "A", "B"]) {
         node.tab = tab.to_owned();
@@ -286,6 +286,12 @@ fn closed_tabs() -> History {
         }]);
     }
     history.record(1_001.0, &status, &[]);
+    history
+}
+
+/// Both tabs are found closed after second 4.
+fn closed_tabs() -> History {
+    let mut history = two_tabs();
     let end = |(id, at_ms)| Point::new(at_ms, id, 0, What::Ended(Ending::TabClosed));
     history.add_points([(1, 4_000.0), (2, 4_000.0), (3, 4_500.0)].map(end).into());
     history
@@ -298,6 +304,21 @@ fn hosted_at(history: &History, at_ms: f64) -> Vec<u64> {
         .filter(|node| node.is_hosted())
         .map(|node| node.id)
         .collect()
+}
+
+#[test]
+fn the_nodes_of_a_tab_end_together_even_if_the_causes_are_reported_one_by_one() {
+    let mut history = two_tabs();
+    for (id, at_ms, ending) in [
+        (1, 3_000.0, Ending::Unknown),
+        (2, 3_500.0, Ending::Unknown),
+        (1, 4_000.0, Ending::TabClosed),
+        (2, 4_000.0, Ending::TabClosed),
+    ] {
+        history.add_points(vec![Point::new(at_ms, id, 0, What::Ended(ending))]);
+    }
+    assert_eq!(hosted_at(&history, 2_999.0), [1, 2, 3]);
+    assert_eq!(hosted_at(&history, 3_001.0), [3]);
 }
 
 #[test]
