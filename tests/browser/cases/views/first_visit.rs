@@ -38,6 +38,7 @@ pub async fn first_visit(case: &Case) -> Result<()> {
     tab.agreement(3).await?;
     let crash = began.elapsed();
     // The list of results takes the place of the welcome.
+    crate::views::results::has_row(&tab, "Restarted").await?;
     tab.press("results-clear").await?;
 
     // The button starts the experiment, wherever that is on the page.
