@@ -282,7 +282,7 @@ pub async fn stop_time(case: &Case) -> Result<()> {
     ensure!(there.node(added)?.digest == before.node(added)?.digest);
     copy.ensure_value("k", "19").await?;
     // It warns that the link has deleted values, too.
-    copy.until("the('share').closest('.item').textContent.includes('deleted')")
+    copy.until("the('copy-steps').textContent.includes('deleted')")
         .await?;
     copy.put("k", "elsewhere").await?;
     copy.call("crash", json!([before.leader])).await?;

@@ -138,6 +138,8 @@ pub fn Plot(
         <div class="plot" data-testid="timeline" style:height=move || rem(layout.read().height)>
             <svg
                 role="img"
+                // With many lanes, the drawing scrolls, and the keyboard must reach it.
+                tabindex="0"
                 aria-label=move || drawn.read().description.clone()
                 viewBox=move || layout.with(|layout| format!("0 0 {} {}", layout.width, layout.height))
                 inner_html=move || drawn.read().drawing.svg.clone()
