@@ -21,7 +21,7 @@ async function useTabs(endpoints) {
   await tabraft.bench({ ops: 10 });
   await tabraft.measure({ fault: "pause", trials: 1 });
   await tabraft.removeNode(await tabraft.replace(await tabraft.addNode({ learner: true })));
-  await tabraft.link(1, 2, { delayMs: 1 });
+  await tabraft.link(1, 2, { delayMs: 1, flapping: { downMs: 100 } });
   await tabraft.links();
   await tabraft.heal();
   await tabraft.disk(2, {});
