@@ -177,8 +177,9 @@ pub async fn timeline_of_a_simulation_and_its_recording(case: &Case) -> Result<(
     let has_writes = "the('timeline').firstElementChild.ariaLabel.startsWith('30 writes')";
     tab.until(has_writes).await?;
     let above_floor = "const box = (it) => it.getBoundingClientRect();
-        const floor = box([...the('timeline').querySelectorAll('text')].find((it) => it.textContent.startsWith('≤')));
-        return floor.top + floor.height / 2 - box(the('timeline').querySelector('[data-part=writes] > path')).bottom";
+        const plot = document.querySelector('.timeline .plot');
+        const floor = box([...plot.querySelectorAll('text')].find((it) => it.textContent.startsWith('≤')));
+        return floor.top + floor.height / 2 - box(plot.querySelector('[data-part=writes] > path')).bottom";
     let pixels: f64 = tab.query(above_floor).await?;
     ensure!(pixels > 3.0, "the fastest write is {pixels} px above 1 ms");
 
