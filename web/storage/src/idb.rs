@@ -199,6 +199,28 @@ impl Connection {
         })
     }
 
+    /// Begins a strict transaction whose writes depend on what it reads first. Returns it with the result of `read`.
+    ///
+    /// While `window.open` runs, Firefox delivers the results of requests, but delays the promises that wait for them. A
+    /// transaction then commits before its next request. It has only read so far, so it is begun again.
+    ///
+    /// # Errors
+    /// As [`Connection::write`], or those of `read`.
+    pub async fn read_then_write<T, E: From<DiskError>>(
+        &self,
+        stores: &[&str],
+        read: impl AsyncFn(&TransactionRef<'_>) -> Result<T, E>,
+    ) -> Result<(Transaction<'_>, T), E> {
+        loop {
+            let transaction = self.write(stores, Durability::Strict)?;
+            let found = read(&transaction).await;
+            let has_ended = transaction.object_store(stores[0]).is_err();
+            if !has_ended || transaction.as_sys().error().is_some() {
+                return Ok((transaction, found?));
+            }
+        }
+    }
+
     /// Issues requests in a read-only transaction, and commits it in the same turn of the event loop. Writers wait for a
     /// transaction until it is committed, and a tab can freeze between two turns. A stopped process can still leave it open, because
     /// the requests and the commit are separate messages to the browser.

@@ -8,7 +8,6 @@ use indexed_db_futures::prelude::*;
 use indexed_db_futures::transaction::TransactionRef;
 use wasm_bindgen::JsValue;
 
-use crate::disk::Durability;
 use crate::error::DiskError;
 use crate::idb::{self, Connection};
 use crate::registry::record::{self, META, STORES};
@@ -105,14 +104,15 @@ async fn change_in<T: Row>(
     identity: u64,
     change: &dyn Fn(&mut T),
 ) -> Result<T, RegistryError> {
-    let transaction = connection.write(&[META], Durability::Strict)?;
-    if record::get(&transaction)
-        .await?
-        .is_none_or(|record| record.identity != identity)
-    {
-        return Err(RegistryError::NoSuchCluster);
-    }
-    let mut ledger = decode(idb::request_value(&transaction, META, T::KEY.into())?.await?)?;
+    let read = async |transaction: &TransactionRef<'_>| {
+        let record = record::get(transaction).await?;
+        if record.is_none_or(|record| record.identity != identity) {
+            return Err(RegistryError::NoSuchCluster);
+        }
+        let stored = idb::request_value(transaction, META, T::KEY.into())?.await?;
+        Ok(decode(stored)?)
+    };
+    let (transaction, mut ledger) = connection.read_then_write(&[META], read).await?;
     change(&mut ledger);
     put(&transaction, &ledger)?;
     idb::commit(transaction).await?;

@@ -25,6 +25,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, self::a_loading_window_is_closed_too),
     entry!(CHROMIUM, moves::nodes_return_to_the_page_they_left),
     entry!(CHROMIUM of BOTH, moves::hung_disk_keeps_only_its_node_in_a_window),
+    entry!(BOTH, moves::transactions_survive_the_opening_of_a_window),
     entry!(CHROMIUM of ALL, moves::names_of_closed_tabs_are_not_reused),
     entry!(CHROMIUM, moves::hung_disk_keeps_a_node_in_its_page),
     entry!(CHROMIUM, moves::hung_disk_does_not_hold_up_a_lesson),

@@ -182,3 +182,18 @@ pub async fn frozen_tab_keeps_only_its_node(case: &Case) -> Result<()> {
         .await
         .map(drop)
 }
+
+/// While a window opens, Firefox commits a transaction between its read and its write.
+pub async fn transactions_survive_the_opening_of_a_window(case: &Case) -> Result<()> {
+    let page = case.open_healthy(3, "&revive=manual").await?;
+    page.call("stop", json!([3])).await?;
+    let wipe_while_windows_open = "let isOpening = true;
+        const wipes = (async () => { while (isOpening) await tabraft.wipe(3) })();
+        for (let left = 15; left > 0; left--) {
+            await Promise.race([wipes, new Promise((next) => setTimeout(next, 20))]);
+            window.open('about:blank', '_blank', 'popup').close();
+        }
+        isOpening = false;
+        await wipes";
+    page.execute(wipe_while_windows_open).await.map(drop)
+}

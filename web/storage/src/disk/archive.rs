@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use browser::clock::wall_ms;
 use indexed_db_futures::prelude::*;
+use indexed_db_futures::transaction::TransactionRef;
 use model::ApiError;
 use model::archive::{ARCHIVE, Head, Owner, Request, Response, Storage, Swap, is_damaged};
 use model::cluster::state::ClusterRecord;
@@ -131,11 +132,11 @@ impl ArchiveDisk {
             .as_ref()
             .is_some_and(|batch| batch.snapshot.is_some());
         let connection = self.connection().await?;
-        let transaction = connection.write(
-            if replaces_all { STORES } else { LOG_STORES },
-            Durability::Strict,
-        )?;
-        let mut found = unless_broken(owner::request(&transaction)?.await?)?;
+        let stores = if replaces_all { STORES } else { LOG_STORES };
+        let read = async |transaction: &TransactionRef<'_>| {
+            unless_broken(owner::request(transaction)?.await?)
+        };
+        let (transaction, mut found) = connection.read_then_write(stores, read).await?;
         if found.head != swap.expected {
             return Ok(found);
         }

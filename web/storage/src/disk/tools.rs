@@ -1,15 +1,14 @@
 //! Wipes, damages or deletes a node's disk on purpose, without its host.
 
 use indexed_db_futures::prelude::*;
+use indexed_db_futures::transaction::TransactionRef;
 use indexed_db_futures::typed_array::Uint8ArraySlice;
 use tabraft::wal::{Record, Snapshot};
 use wasm_bindgen::JsValue;
 
 use super::read_ahead::note_rewritten;
 use super::rows::{bytes_of, key, whole};
-use super::{
-    DiskError, Durability, OWNER, SNAPSHOTS, WAL, clear_all, database_name, existing, raise_epoch,
-};
+use super::{DiskError, OWNER, SNAPSHOTS, WAL, clear_all, database_name, existing, raise_epoch};
 use crate::idb;
 use model::{Place, Stored};
 
@@ -23,8 +22,9 @@ pub async fn wipe(cluster: &str, node: u64) -> Result<(), DiskError> {
     let Some(connection) = existing(cluster, node).await? else {
         return Ok(());
     };
-    let transaction = connection.write(&[WAL, SNAPSHOTS, OWNER], Durability::Strict)?;
-    raise_epoch(&transaction).await?;
+    let (transaction, _) = connection
+        .read_then_write(&[WAL, SNAPSHOTS, OWNER], raise_epoch)
+        .await?;
     clear_all(&transaction)?;
     idb::commit(transaction).await
 }
@@ -45,21 +45,24 @@ pub async fn corrupt(
         Stored::Snapshot => SNAPSHOTS,
     };
     let connection = existing(cluster, node).await?.ok_or(DiskError::Nothing)?;
-    let transaction = connection.write(&[store, OWNER], Durability::Strict)?;
-    let rows = transaction.object_store(store)?;
-    let keys = rows.get_all_keys::<f64>().primitive()?.await?;
-    let keys = keys.collect::<Result<Vec<_>, _>>()?;
-    let chosen = match place {
-        Place::Last => keys.last(),
-        // Of two rows, this takes the first one, so that it differs from `Last`.
-        Place::Middle => keys.get((keys.len() / 2).min(keys.len().saturating_sub(2))),
+    let read = async |transaction: &TransactionRef<'_>| {
+        let rows = transaction.object_store(store)?;
+        let keys = rows.get_all_keys::<f64>().primitive()?.await?;
+        let keys = keys.collect::<Result<Vec<_>, _>>()?;
+        let chosen = match place {
+            Place::Last => keys.last(),
+            // Of two rows, this takes the first one, so that it differs from `Last`.
+            Place::Middle => keys.get((keys.len() / 2).min(keys.len().saturating_sub(2))),
+        };
+        let chosen = whole(*chosen.ok_or(DiskError::Nothing)?)?;
+        let value = rows
+            .get::<JsValue, f64, _>(key(chosen))
+            .primitive()?
+            .await?;
+        Ok::<_, DiskError>((chosen, value.map(bytes_of).unwrap_or_default()))
     };
-    let chosen = whole(*chosen.ok_or(DiskError::Nothing)?)?;
-    let value = rows
-        .get::<JsValue, f64, _>(key(chosen))
-        .primitive()?
-        .await?;
-    let mut bytes = value.map(bytes_of).unwrap_or_default();
+    let (transaction, (chosen, mut bytes)) =
+        connection.read_then_write(&[store, OWNER], read).await?;
     let is_whole = match what {
         Stored::Wal => Record::decode(&bytes).is_ok(),
         Stored::Snapshot => Snapshot::decode(&bytes).is_ok(),
@@ -68,6 +71,7 @@ pub async fn corrupt(
         let middle = bytes.len() / 2;
         bytes[middle] ^= 0x10;
         let bytes = Uint8ArraySlice::new(&bytes);
+        let rows = transaction.object_store(store)?;
         let _put = rows.put(bytes).with_key(key(chosen)).primitive()?;
         note_rewritten(&transaction)?;
     }

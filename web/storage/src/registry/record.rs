@@ -187,11 +187,10 @@ impl Registry {
         &self,
         change: impl FnOnce(&mut Option<ClusterRecord>) -> Result<T, RegistryError>,
     ) -> Result<T, RegistryError> {
-        let transaction = match &self.0 {
-            Place::Database(connection) => connection.write(&[META], Durability::Strict)?,
+        let (transaction, mut record) = match &self.0 {
+            Place::Database(connection) => connection.read_then_write(&[META], get).await?,
             Place::Remote(remote, lock) => return swap(&**remote, lock, change).await,
         };
-        let mut record = get(&transaction).await?;
         let before = record.clone();
         let outcome = change(&mut record)?;
         if record != before {
