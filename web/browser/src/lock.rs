@@ -91,9 +91,15 @@ thread_local! {
     static HAS_LEFT: Cell<bool> = const { Cell::new(false) };
 }
 
+/// From now on, no request of this page returns. After a reload, WebKit reports the old page's locks as lost, and grants
+/// what that page then requests in the name of the new one, which would never release it.
+pub fn stop_requests() {
+    HAS_LEFT.set(true);
+}
+
 /// Releases all locks of this page and withdraws its requests. Later requests never return.
 pub fn leave() {
-    HAS_LEFT.set(true);
+    stop_requests();
     for end in ENDS.take().into_values() {
         // This resolves a promise or aborts a request, and neither throws.
         drop(end.call0(&JsValue::UNDEFINED));

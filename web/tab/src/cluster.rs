@@ -157,6 +157,7 @@ fn end_when_left(kind: &'static dyn ClusterKind) {
         if let Some(control) = kind.control() {
             control.peers.tab.send(Event::Leaving);
         }
+        browser::lock::stop_requests();
         if is_kept(&event) {
             kind.end();
             browser::lock::leave();
