@@ -106,8 +106,7 @@ impl Repeat {
             Ok(Err(Failure { step, why })) => Progress::Failed { step, why },
             Err(_) => Progress::Stopped,
         };
-        // A page that has closed has no writes to stop.
-        _ = control.counter.switch(false).await;
+        control.counter.stop().await;
         self.left.replace(control.peers.page.layers().own());
         report(outcome);
     }

@@ -106,6 +106,21 @@ impl Counter {
         Ok(())
     }
 
+    /// Switches it off. If that fails, the writes go on, and a notice gives the reason.
+    pub(crate) async fn stop(&'static self) {
+        let page = self.peers.page;
+        if let Err(error) = self.switch(false).await
+            && !page.is_closed()
+        {
+            let text = format!(
+                "“{}” could not be switched off. {}",
+                label!(keep_writing),
+                error.message
+            );
+            page.notices.add(Cause::Counter, &text);
+        }
+    }
+
     pub fn rate(&self) -> WriteRate {
         self.rate.get()
     }
@@ -174,6 +189,8 @@ impl Counter {
         if !ledger.is_on {
             self.database.close();
             self.timer.take();
+            // No later tick would take an earlier failure's notice away.
+            self.report(Ok(()));
         } else if self.timer.borrow().is_none() {
             let timer = Timer::start(TICK_MS, |_| spawn_local(self.tick()))
                 .map_err(browser_error("Its timer did not start"));
