@@ -51,6 +51,12 @@ const APPROACH: &str = "\
     arguments[0].scrollIntoView({ block: 'center', inline: 'center' });\
     return true;";
 
+/// Returns an element's visible text. WebKit's driver leaves out some that is drawn, and drops line breaks.
+const SHOWN_TEXT: &str = "\
+    const it = arguments[0];\
+    const text = it.checkVisibility({ visibilityProperty: true }) ? (it.innerText ?? it.textContent) : '';\
+    return text.trim().replace(/\\n+/g, '\\n').replace(/[\\t\\xa0]/g, ' ');";
+
 /// Whether the error guarantees that the click didn't reach the element.
 fn missed(error: &WebDriverError) -> bool {
     use thirtyfour::error::WebDriverErrorInner as E;
@@ -146,8 +152,15 @@ impl Tab {
         if element.class_name().await?.is_some_and(|it| it == "unseen") {
             return Ok(element.prop("textContent").await?.unwrap_or_default());
         }
+        let text = match self.browser.kind {
+            Kind::WebKit => {
+                let shown = driver.execute(SHOWN_TEXT, vec![element.to_json()?]).await?;
+                shown.convert()?
+            }
+            _ => element.text().await?,
+        };
         // An entry's key and value are boxes on one line, but the driver gives each box a line.
-        Ok(element.text().await?.replace("\n = ", " = "))
+        Ok(text.replace("\n = ", " = "))
     }
 
     /// Presses a button that opens a node's window, and returns that window once its node runs.
@@ -192,8 +205,9 @@ impl Tab {
         let driver = self.browser.driver_at(&self.window).await?;
         let element = Self::element(&driver, name).await?;
         element.clear().await?;
+        // WebKit's driver drops a line feed.
         element
-            .send_keys(text)
+            .send_keys(text.replace('\n', &Key::Enter.value().to_string()))
             .await
             .with_context(|| format!("typing into `{name}`"))
     }

@@ -23,6 +23,7 @@ pub async fn story_by_keyboard(case: &Case) -> Result<()> {
         .await?;
     tab.says("map-role-1", "leader").await?;
     for button in ["story-try", "story-node-1", "story-crash-1"] {
+        tab.until(&format!("the('{button}')")).await?;
         tab.focus(button).await?;
         tab.press_key(Key::Enter).await?;
     }

@@ -36,27 +36,21 @@ pub async fn has_only_disks(tab: &Tab, ids: &[u64]) -> Result<()> {
 pub async fn archive_brings_both_nodes_back(case: &Case) -> Result<()> {
     let first = case.open_healthy(2, ON).await?;
     let second = case.open_host("main", "", 2).await?;
-    // WebKit's driver leaves a new tab in the background, where the archive isn't drawn.
-    let front = if second.query("return document.hidden").await? {
-        &first
-    } else {
-        &second
-    };
     second.put("x", "1").await?;
     second
         .call("snapshot", json!([second.healthy(2).await?]))
         .await?;
-    draws(front, "archive-snapshot", "x = 1").await?;
+    second.says("archive-snapshot", "x = 1").await?;
     second.put("y", "2").await?;
-    draws(front, "archive-wal", "y = 2").await?;
+    second.says("archive-wal", "y = 2").await?;
     second
         .refuses("restoreFromArchive", json!([]), "NOT_LOST")
         .await?;
 
-    front.press("wipe-disks").await?;
-    front.press("confirm-wipe-disks").await?;
-    front.shows_absent(&[1, 2], Absence::LostData).await?;
-    front.claims("help", "Restore").await?;
+    second.press("wipe-disks").await?;
+    second.press("confirm-wipe-disks").await?;
+    second.shows_absent(&[1, 2], Absence::LostData).await?;
+    second.claims("help", "Restore").await?;
     second
         .refuses("continueWithRest", json!([]), "NOT_LOST")
         .await?;
@@ -66,7 +60,7 @@ pub async fn archive_brings_both_nodes_back(case: &Case) -> Result<()> {
             json!(null),
         )
         .await?;
-    front.press("help").await?;
+    second.press("help").await?;
     ensure!(swap.outcome(SOON).await? == true);
     hosts(&first, &[3]).await?;
     hosts(&second, &[4]).await?;
@@ -78,7 +72,7 @@ pub async fn archive_brings_both_nodes_back(case: &Case) -> Result<()> {
         .execute("await Promise.all([tabraft.restoreFromArchive(), tabraft.restoreFromArchive()])")
         .await?;
     hosts(&second, &[6]).await?;
-    front.shows_badge("Healthy").await?;
+    second.shows_badge("Healthy").await?;
     second.ensure_value("x", "1").await?;
     first.ensure_value("y", "3").await?;
     second.refuses("addNode", json!([1]), "ID_USED").await?;
@@ -112,7 +106,7 @@ pub async fn archive_fails(case: &Case) -> Result<()> {
         tab.call(harm, json!(["archive"])).await?;
         tab.until("(await tabraft.archive()).state === 'complete'")
             .await?;
-        draws(&tab, "archive-snapshot", "x = 2").await?;
+        tab.says("archive-snapshot", "x = 2").await?;
     }
 
     tab.put("y", "lost").await?;
@@ -249,11 +243,5 @@ pub async fn pictures_of_the_archive(case: &Case) -> Result<()> {
     tab.press("next-it").await?;
     explains(&tab, 3).await?;
     tab.screenshot(&workspace().join("docs/pictures/archive.png"))
-        .await
-}
-
-/// WebKit's driver returns no text for these elements, although they are drawn.
-async fn draws(tab: &Tab, name: &str, text: &str) -> Result<()> {
-    tab.until(&format!("the('{name}')?.innerText.includes('{text}')"))
         .await
 }

@@ -104,6 +104,7 @@ pub async fn a_delete_can_be_undone(case: &Case) -> Result<()> {
     .await?;
     tab.fill("value", "my draft").await?;
     tab.press("delete-key-blob").await?;
+    tab.says("undo-delete", "blob").await?;
     tab.says("result", "blob").await?;
     tab.ensure_absent("blob").await?;
     tab.press("undo-delete").await?;

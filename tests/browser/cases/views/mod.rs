@@ -57,8 +57,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, clicks::a_changed_button_does_nothing),
     entry!(CHROMIUM, clicks::a_moved_row_does_nothing).quick(),
     entry!(CHROMIUM, controls::a_follower_needs_a_snapshot),
-    // WebKit's driver doesn't show its second tab, which then draws no map.
-    entry!(CHROMIUM of BOTH, controls::disk_faults_show).quick(),
+    entry!(CHROMIUM of ALL, controls::disk_faults_show).quick(),
     entry!(CHROMIUM of ALL, controls::settings_as_typed).quick(),
     entry!(CHROMIUM, map::messages_on_the_map),
     entry!(CHROMIUM, same_moment::panels_agree_on_a_split_vote),
