@@ -2,12 +2,12 @@
 
 use base64::Engine as _;
 
-use super::{Address, BASE64, BEGIN, PACKED, REPEAT, RUN, TEXTS, split};
+use super::{Address, BASE64, BEGIN, END, PACKED, REPEAT, RUN, TEXTS, split};
 
 impl Address {
     /// Reads the parameters of a URL as browsers do, from its query and from its fragment.
     pub fn read(url: &str) -> Self {
-        let rest = split(url).1;
+        let rest = without_punctuation(split(url).1);
         let (query, fragment) = rest.split_once('#').unwrap_or((rest, ""));
         let query = query.strip_prefix('?').unwrap_or(query);
         let (fragment, anchor) = if has_parameters(fragment) {
@@ -23,6 +23,13 @@ impl Address {
             anchor: anchor.to_owned(),
         }
     }
+}
+
+/// Removes what a link has picked up from the sentence in which it stood, such as a full stop after its end.
+fn without_punctuation(text: &str) -> &str {
+    let link = text.trim_end_matches(['.', ',', ';', ':', '!', '?', ')', ']']);
+    let has_end = link.rsplit(['&', '#']).next() == Some(END);
+    if has_end { link } else { text }
 }
 
 /// Whether a fragment begins with one of the parameters that links have there.

@@ -166,10 +166,21 @@ fn the_longest_chinese_texts_fit_into_a_mail() {
 #[test]
 fn a_damaged_link_names_what_it_cannot_read() {
     for (link, named) in [
-        ("?begin&logs=1-1&end).", "“end).”"),
+        ("?begin&logs=1-1&end-", "“end-”"),
         ("?begin&logs=1-1#question64=6LC&end", "question64=6LC"),
     ] {
         assert_damaged(link);
         assert!(open(link).1.concat().contains(named), "{link}");
     }
+}
+
+#[test]
+fn a_link_may_end_with_the_punctuation_of_its_sentence() {
+    for link in ["?begin&nodes=5&end", "?begin#repeat=1/seconds=60&end"] {
+        assert_eq!(Address::read(&format!("{link}).")), Address::read(link));
+    }
+    assert_eq!(
+        Address::read("?question=The+end.").get("question"),
+        Some("The end.")
+    );
 }
