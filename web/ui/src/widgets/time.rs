@@ -17,6 +17,14 @@ pub fn write_times_as(times: Times) {
     TIMES.set(times);
 }
 
+/// The moment that [`time_of_day`] counts from.
+pub fn zero_ms() -> f64 {
+    match TIMES.get() {
+        Times::Simulated(began_ms) => began_ms as f64,
+        _ => 0.0,
+    }
+}
+
 /// The time of day in the user's time zone: "09:33:10". For a run of another program, what is known of its time.
 pub fn time_of_day(at_ms: f64) -> String {
     match TIMES.get() {

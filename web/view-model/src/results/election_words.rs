@@ -112,7 +112,11 @@ impl RowText {
                 .push("The recording doesn't say why.".to_owned());
         };
         if let Some(loss) = failover.loss().filter(|_| is_own_row) {
-            self.title = loss;
+            // The row has the time of the victory. A fault has a row of its own, unless it came before the list began.
+            match failover.fault() {
+                Some(_) => self.details.push(format!("Earlier, n{}.", &loss[1..])),
+                None => self.title = loss,
+            }
         }
         // A winner whose own campaign has deposed the leader needs no more explanation than its timeout.
         let is_by_winner =
@@ -197,7 +201,7 @@ impl RowText {
         }
         if downtime.unobserved > 0 {
             self.details.push(format!(
-                "This tab wasn't writing during {} of the elections.",
+                "This tab recorded no writes during {} of the elections.",
                 downtime.unobserved
             ));
         }
@@ -215,7 +219,7 @@ impl RowText {
         };
         self.figure = Some(figure(seconds(ms), "until elected", caption));
         let reason = if row.downtime.unobserved == elections {
-            "This tab wasn't writing, so it measured no downtime."
+            "This tab recorded no writes then, so it measured no downtime."
         } else {
             "No write of this tab had to wait."
         };

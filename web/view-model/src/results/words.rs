@@ -343,10 +343,16 @@ impl RowText {
                     .settings
                     .as_ref()
                     .is_some_and(|settings| settings.is_paper);
-                self.differences.push(if is_paper {
+                let sentence = if is_paper {
                     difference.sentence(*node)
                 } else {
                     difference.fact(*node)
+                };
+                // It follows the sentence on the last election, but may belong to any of them.
+                let has_several = row.elections().nth(1).is_some();
+                self.differences.push(match sentence.strip_prefix("Node ") {
+                    Some(rest) if has_several => format!("During these elections, node {rest}"),
+                    _ => sentence,
                 });
             }
             _ => {}

@@ -105,12 +105,12 @@ impl Span {
         (self.length_ms() / 240.0).max(250.0)
     }
 
-    /// The moments whose times are on the axis.
-    pub fn ticks(self) -> Vec<f64> {
+    /// The moments whose times are on the axis. They are round numbers when counted from `zero_ms`.
+    pub fn ticks(self, zero_ms: f64) -> Vec<f64> {
         let fits = |step: &&f64| self.length_ms() / (**step * 1_000.0) <= TICKS_MAX;
         let whole = self.length_ms() / TICKS_MAX;
         let step = STEPS_S.iter().find(fits).map_or(whole, |s| s * 1_000.0);
-        let first = (self.from_ms / step).ceil() * step;
+        let first = zero_ms + ((self.from_ms - zero_ms) / step).ceil() * step;
         let ticks = (0..=TICKS_MAX as u32).map(|i| first + f64::from(i) * step);
         ticks.filter(|at| *at <= self.to_ms).collect()
     }
@@ -173,14 +173,14 @@ mod tests {
                 from_ms: 1_234_567.0,
                 to_ms: 1_234_567.0 + length,
             };
-            let ticks = span.ticks();
+            let ticks = span.ticks(762.0);
             assert!((4..=9).contains(&ticks.len()), "{ticks:?}");
-            assert!(ticks.iter().all(|t| t % step == 0.0 && span.holds(*t)));
+            assert!(ticks.iter().all(|t| t % step == 762.0 && span.holds(*t)));
         }
         let week = Span {
             from_ms: 0.0,
             to_ms: 7.0 * 86_400e3,
         };
-        assert_eq!(week.ticks().len(), 9);
+        assert_eq!(week.ticks(0.0).len(), 9);
     }
 }

@@ -11,8 +11,8 @@ pub const MARK_SIZE: f64 = 20.0;
 /// The least distance between two marks, so that each can be hit.
 const APART: f64 = 4.0;
 
-/// Decides a mark's colour. A merged mark has the greatest.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+/// Decides a mark's colour.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tone {
     Other,
     Repair,
@@ -76,11 +76,11 @@ impl Placed {
         MARK_SIZE.max(text_width(&self.numbers()) + 8.0)
     }
 
+    /// A merged mark looks like a fault or a repair only if all its rows are one.
     pub fn tone(&self) -> Tone {
-        self.marks
-            .iter()
-            .map(|mark| mark.tone)
-            .fold(Tone::Other, Tone::max)
+        let first = self.marks[0].tone;
+        let is_shared = self.marks.iter().all(|mark| mark.tone == first);
+        if is_shared { first } else { Tone::Other }
     }
 
     pub fn has(&self, row: Option<RowId>) -> bool {

@@ -22,6 +22,8 @@ use model::experiments::ledger::WAIT_MIN_MS;
 
 pub struct Timeline<'a> {
     pub span: Span,
+    /// The moment from which the axis counts, such as the start of a simulation. For times of day, it is 0.
+    pub zero_ms: f64,
     pub acknowledged: &'a [Group],
     /// The writes that have failed, or have got no answer in time.
     pub failed: &'a [Group],
@@ -34,17 +36,14 @@ impl<'a> Timeline<'a> {
     pub fn new(history: &'a History, rows: &[Row], span: Span) -> Self {
         let Span { from_ms, to_ms } = span;
         let lanes = lanes::lanes(history, span);
-        let phases = lanes.iter().flat_map(|lane| &lane.phases);
-        let leads = phases.filter(|phase| matches!(phase.what, Phase::Leads { .. }));
-        let wins_ms = Vec::from_iter(leads.map(|phase| phase.from_ms).filter(|ms| *ms > from_ms));
+        let wins_ms = wins_ms(&lanes, span);
         // A short downtime without an election is just a slow write.
-        let is_shaded = |outage: &Outage| {
-            let during = outage.from_ms..=outage.to_ms;
-            outage.length_ms() >= WAIT_MIN_MS || wins_ms.iter().any(|ms| during.contains(ms))
-        };
+        let is_shaded =
+            |outage: &Outage| outage.length_ms() >= WAIT_MIN_MS || has_election(outage, &wins_ms);
         let rows = rows.iter().filter(|row| span.holds(row.at_ms));
         Self {
             span,
+            zero_ms: 0.0,
             acknowledged: history.writes.acknowledged(from_ms, to_ms),
             failed: history.writes.failed(from_ms, to_ms),
             outages: Vec::from_iter(history.writes.outages(from_ms, to_ms).filter(is_shaded)),
@@ -62,15 +61,21 @@ impl<'a> Timeline<'a> {
         use crate::text::figures::{count, seconds};
         let writes = |groups: &[Group]| groups.iter().map(|group| u64::from(group.writes)).sum();
         if !self.has_writes() {
-            return "This tab made no writes in this time.".to_owned();
+            return "This tab recorded no writes in this time.".to_owned();
         }
         let longest_ms = self.outages.iter().map(Outage::length_ms).reduce(f64::max);
         let downtime = longest_ms.map_or("No downtime is marked.".to_owned(), |ms| {
-            let times = count(self.outages.len() as u64, "time", "times");
-            format!(
-                "Writes stopped {times}. The longest downtime was {}.",
-                seconds(ms)
-            )
+            let wins_ms = wins_ms(&self.lanes, self.span);
+            let elected = self.outages.iter().filter(|it| has_election(it, &wins_ms));
+            // On a slow disk, there are many short ones, which the rows of elections don't count.
+            let which = match (elected.count(), self.outages.len()) {
+                (some, all) if some < all && some > 0 => {
+                    format!(", {some} of them with an election")
+                }
+                _ => String::new(),
+            };
+            let shaded = count(self.outages.len() as u64, "downtime is", "downtimes are");
+            format!("{shaded} shaded{which}. The longest took {}.", seconds(ms))
         });
         format!(
             "{} acknowledged, and {} failed or got no answer. {downtime}",
@@ -82,6 +87,22 @@ impl<'a> Timeline<'a> {
             writes(self.failed),
         )
     }
+}
+
+/// When a node became leader within the span.
+fn wins_ms(lanes: &[Lane], span: Span) -> Vec<f64> {
+    let phases = lanes.iter().flat_map(|lane| &lane.phases);
+    let leads = phases.filter(|phase| matches!(phase.what, Phase::Leads { .. }));
+    Vec::from_iter(
+        leads
+            .map(|phase| phase.from_ms)
+            .filter(|ms| *ms > span.from_ms),
+    )
+}
+
+fn has_election(outage: &Outage, wins_ms: &[f64]) -> bool {
+    let during = outage.from_ms..=outage.to_ms;
+    wins_ms.iter().any(|ms| during.contains(ms))
 }
 
 #[cfg(test)]

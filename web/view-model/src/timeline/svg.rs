@@ -42,7 +42,7 @@ pub fn draw(
     let marks = marks::place(&timeline.marks, &layout);
     let mut canvas = Canvas::default();
     draw_shades(&mut canvas, &timeline.outages, &layout);
-    draw_axes(&mut canvas, &layout, time);
+    draw_axes(&mut canvas, &layout, timeline.zero_ms, time);
     draw_lines(&mut canvas, &marks, chosen, &layout);
     draw_writes(&mut canvas, timeline, &layout);
     draw_downtimes(&mut canvas, &timeline.outages, &layout);
@@ -102,7 +102,7 @@ fn draw_downtimes(canvas: &mut Canvas, outages: &[Outage], layout: &Layout) {
     );
 }
 
-fn draw_axes(canvas: &mut Canvas, layout: &Layout, time: FormatTime) {
+fn draw_axes(canvas: &mut Canvas, layout: &Layout, zero_ms: f64, time: FormatTime) {
     let Range {
         start: left,
         end: right,
@@ -116,7 +116,7 @@ fn draw_axes(canvas: &mut Canvas, layout: &Layout, time: FormatTime) {
         canvas.stroke(&format!("M{left} {y:.1}H{right}"), 1.0, canvas::GRID);
         canvas.text((left - 7.0, y), Anchor::End, canvas::MUTED, &label);
     }
-    let ticks = layout.span.ticks();
+    let ticks = layout.span.ticks(zero_ms);
     let has_fractions = ticks.iter().any(|at_ms| at_ms % 1_000.0 != 0.0);
     let (y, mut taken) = (layout.lanes.end, Taken::default());
     for at_ms in ticks {

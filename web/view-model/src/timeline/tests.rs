@@ -91,10 +91,15 @@ fn a_short_downtime_is_shaded_only_during_an_election() {
         (20_680.0, 40.0, true),
         (30_000.0, 300.0, true),
     ]);
-    let outages = Timeline::new(&history, &[], MINUTE).outages;
+    let timeline = Timeline::new(&history, &[], MINUTE);
     assert_eq!(
-        Vec::from_iter(outages.iter().map(|outage| outage.from_ms)),
+        Vec::from_iter(timeline.outages.iter().map(|outage| outage.from_ms)),
         [20_680.0, 30_000.0]
+    );
+    let told = timeline.description();
+    assert!(
+        told.contains("2 downtimes are shaded, 1 of them with an election."),
+        "{told}"
     );
 }
 
@@ -113,6 +118,13 @@ fn marks_that_overlap_merge_and_come_apart_in_their_closer_span() {
         panic!("all rows lie within a second");
     };
     assert_eq!(merged.numbers(), "1–2");
+    let mut mixed = merged.clone();
+    (mixed.marks[0].tone, mixed.marks[1].tone) = (marks::Tone::Fault, marks::Tone::Repair);
+    assert_eq!(
+        mixed.tone(),
+        marks::Tone::Other,
+        "a repair is drawn as a fault"
+    );
     let first = merged.row_after(None);
     assert_eq!(merged.row_after(first), Some(merged.marks[1].row));
     let closer = draw(&history, merged.closer_span().unwrap(), SIZE).marks;

@@ -135,7 +135,7 @@ fn NoWrites(sources: Sources, action: ActionStatus) -> impl IntoView {
         });
     };
     view! {
-        <p>"This tab made no writes in this time, so there is no downtime to show."</p>
+        <p>"This tab recorded no writes in this time, so there is no downtime to show."</p>
         <button type="button" data-testid="timeline-write" hidden=player.shown.viewing on:click=start>
             {if has_counter { label!(keep_writing) } else { "Start a load" }}
         </button>

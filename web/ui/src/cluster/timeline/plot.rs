@@ -8,7 +8,7 @@ use super::Sources;
 use crate::widgets::input::capture_pointer;
 use crate::widgets::size::{rem, scale};
 use crate::widgets::swipe::own_swipes;
-use crate::widgets::time::time_of_day;
+use crate::widgets::time::{time_of_day, zero_ms};
 use view_model::results::row::RowId;
 use view_model::time_bar::axis::Span;
 use view_model::time_bar::picture;
@@ -65,7 +65,10 @@ pub fn Plot(
         }
         let (width, height) = size.get();
         player.history(|history| {
-            let timeline = Timeline::new(history, &results.shown.read(), span);
+            let timeline = Timeline {
+                zero_ms: zero_ms(),
+                ..Timeline::new(history, &results.shown.read(), span)
+            };
             Drawn {
                 drawing: svg::draw(
                     &timeline,

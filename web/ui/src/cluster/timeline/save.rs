@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::Sources;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::save::{save_png, save_text};
-use crate::widgets::time::{date_and_zone, time_of_day};
+use crate::widgets::time::{date_and_zone, time_of_day, zero_ms};
 use view_model::results::conditions::{describe_settings, settings_before};
 use view_model::time_bar::axis::Span;
 use view_model::timeline::{Timeline, report};
@@ -75,7 +75,10 @@ fn svg_file(sources: Sources, span: Span) -> String {
     );
     player.history(|history| {
         report::svg_file(
-            &Timeline::new(history, &rows, span),
+            &Timeline {
+                zero_ms: zero_ms(),
+                ..Timeline::new(history, &rows, span)
+            },
             &rows,
             &about,
             time_of_day,

@@ -4,7 +4,7 @@ use tabraft::node::facts::RaisedTerm;
 use tabraft::wire::RaftKind;
 
 use super::*;
-use crate::results::row::Row;
+use crate::results::row::{Effect, Row};
 use crate::results::saved::SavedList;
 use model::WriteEvent;
 
@@ -124,7 +124,7 @@ fn a_row_says_what_its_figure_measures() {
     let text = tab.open(1);
     assert!(
         text.starts_with("1.80 s in all until the new leaders won.")
-            && text.contains("wasn't writing"),
+            && text.contains("recorded no writes"),
         "{text}"
     );
 
@@ -267,4 +267,36 @@ fn saved_rows_are_the_same_after_the_recording_has_dropped_their_events() {
         Vec::from_iter(rows.iter().map(parts))
     };
     assert_eq!((opened.len(), shown(&opened)), (3, shown(rows)));
+}
+
+#[test]
+fn a_step_down_is_not_told_as_the_end_of_several_elections() {
+    let mut tab = Tab::with_lossy_follower();
+    tab.depose_three_times([true; 3]);
+    let mut row = tab.results.rows()[1].clone();
+    let step_down = Effect::Differs(crate::paper::differences::Difference::StepDown, 1);
+    row.effects.insert(0, (row.at_ms, step_down));
+    let text = RowText::new(&row).all();
+    assert!(
+        text.ends_with("During these elections, node 1 stepped down by itself."),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_crash_before_the_list_began_does_not_get_the_time_of_the_election() {
+    let mut tab = Tab::new();
+    tab.end(1, Ending::TabClosed);
+    tab.script.now_ms += 100.0;
+    tab.send(Input::Joined);
+    tab.elect(3, 600.0, CampaignCause::Timeout);
+    assert!(
+        tab.rows()[0].starts_with("Node 2 won term 3."),
+        "{:?}",
+        tab.rows()
+    );
+    assert!(
+        tab.open(0)
+            .contains("Earlier, node 1 crashed with its tab.")
+    );
 }
