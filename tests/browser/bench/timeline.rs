@@ -56,6 +56,8 @@ pub async fn measure(case: &Case, options: &Options, progress: &Progress) -> Res
         throughput(&tab, &minute).await?;
     }
     let loaded_ms = redraw(&tab, "a minute at full load", progress).await?;
+    // The shortest span moves fastest, and so is drawn most often.
+    tab.press("zoom-30s").await?;
     let mut ratios = Vec::new();
     for _ in 0..options.rounds.max(2) {
         // This order cancels a drift of the machine's speed.
