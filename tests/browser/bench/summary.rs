@@ -43,6 +43,7 @@ pub fn tables(all: &Results) -> Vec<Table> {
         other_release(all),
         comparisons(all),
         costs(all),
+        timeline(all),
     ];
     tables.into_iter().flatten().collect()
 }
@@ -325,6 +326,33 @@ fn comparisons(all: &Results) -> Option<Table> {
         ),
     ];
     table("comparisons", header, &rows)
+}
+
+fn timeline(all: &Results) -> Option<Table> {
+    let timeline = all.timeline.as_ref()?;
+    let spread = |values: &[f64], unit: &str| {
+        let all = sorted(values.iter().copied());
+        let [usual, least, most] =
+            [median(values.iter().copied())?, *all.first()?, *all.last()?].map(figure);
+        Some(format!("{usual}{unit} | {least} to {most}{unit}"))
+    };
+    let rows = [
+        (
+            "Frame time after an hour at 20 writes per second",
+            spread(&timeline.steady_ms, " ms"),
+        ),
+        (
+            "Frame time after a minute at full load",
+            spread(&timeline.loaded_ms, " ms"),
+        ),
+        (
+            "Throughput while open, divided by that while closed",
+            spread(&timeline.ratios, ""),
+        ),
+    ];
+    // The first row's name is true only after a whole hour.
+    let skipped = usize::from(all.options.timeline_seconds < 3_600);
+    table("timeline", "Measurement | Median | Range", &rows[skipped..])
 }
 
 fn costs(all: &Results) -> Option<Table> {
