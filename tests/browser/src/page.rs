@@ -54,7 +54,8 @@ const APPROACH: &str = "\
 /// Returns an element's visible text. WebKit's driver leaves out some that is drawn, and drops line breaks.
 const SHOWN_TEXT: &str = "\
     const it = arguments[0];\
-    const all = it.options ? [...it.options].map(({ text }) => text).join('\\n') : it.innerText ?? it.textContent;\
+    const isControl = it.matches('select, textarea');\
+    const all = (isControl ? null : it.innerText) ?? it.textContent;\
     const text = it.checkVisibility({ visibilityProperty: true }) ? all : '';\
     return text.trim().replace(/\\n+/g, '\\n').replace(/[\\t\\xa0]/g, ' ');";
 

@@ -32,9 +32,14 @@ pub fn mini_browser() -> Result<PathBuf> {
 }
 
 pub fn capabilities(binary: &Path) -> Value {
+    // The other browsers' drivers switch the pop-up blocker off by themselves.
+    let args = [
+        "--automation",
+        "--javascript-can-open-windows-automatically=true",
+    ];
     json!({
         "browserName": "MiniBrowser",
-        "webkitgtk:browserOptions": { "binary": binary, "args": ["--automation"] },
+        "webkitgtk:browserOptions": { "binary": binary, "args": args },
     })
 }
 

@@ -179,7 +179,8 @@ async fn kill_two_at_once_with(case: &Case, query: &str) -> Result<()> {
     let load = Load::start(&client, "load", shape).await?;
     load.goes_on(&case.server, 50).await?;
     one.kill_renderer().await?;
-    ensure!(!two.answers().await, "the second tab is still alive");
+    // Firefox reloads a crashed tab when it comes to the front, so this doesn't ask the second tab.
+    three.sees_state(2, "stopped").await?;
     three.shows_badge("NoQuorum").await?;
     let write = "return tabraft.put('alone', '1', { timeoutMs: 1500 })";
     let code = code_of(client.execute(write).await).context("a write without quorum")?;
