@@ -120,7 +120,8 @@ async function open() {
 
 /// Has the browser store the build for offline use, and looks for new versions.
 async function keep() {
-  if (!build || !navigator.serviceWorker) return;
+  // A room can't work without its server, which refuses requests that lack the room's code.
+  if (!build || room || !navigator.serviceWorker) return;
   // The page itself reports what keeps it from opening.
   await window.tabraft?.ready.catch(() => {});
   // Let the cluster elect a leader and answer the first write.

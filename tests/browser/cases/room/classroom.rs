@@ -89,6 +89,9 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
             .await?;
         phone.press("close-run").await?;
 
+        let stores = "return performance.getEntriesByType('resource').some(({ name }) => name.includes('/version.js'))";
+        ensure!(!teacher.query::<bool>(stores).await?, "the room's page is stored for offline use");
+
         let old = teacher.status().await?.cluster;
         // Only the teacher is offered a reset, and the hidden button is refused.
         ensure!(!phone.has("open-reset").await?);
