@@ -89,15 +89,14 @@ impl<'a> Timeline<'a> {
     }
 }
 
-/// When a node became leader within the span.
+/// When a node became leader within the span. A paused leader that goes on has won nothing.
 fn wins_ms(lanes: &[Lane], span: Span) -> Vec<f64> {
-    let phases = lanes.iter().flat_map(|lane| &lane.phases);
-    let leads = phases.filter(|phase| matches!(phase.what, Phase::Leads { .. }));
-    Vec::from_iter(
-        leads
-            .map(|phase| phase.from_ms)
-            .filter(|ms| *ms > span.from_ms),
-    )
+    let changes = lanes.iter().flat_map(|lane| lane.phases.array_windows());
+    let wins = changes.filter(|[before, next]| {
+        matches!(next.what, Phase::Leads { .. }) && before.what != Phase::Paused
+    });
+    let times = wins.map(|[_, leads]| leads.from_ms);
+    Vec::from_iter(times.filter(|ms| *ms > span.from_ms))
 }
 
 fn has_election(outage: &Outage, wins_ms: &[f64]) -> bool {

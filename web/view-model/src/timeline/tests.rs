@@ -84,6 +84,27 @@ fn a_failover_has_its_downtime_and_both_leaders() {
 }
 
 #[test]
+fn a_resumed_leader_is_no_election() {
+    let mut history = History {
+        infers_points: true,
+        writes: series([(29_990.0, 40.0, true)]),
+        ..History::default()
+    };
+    for (at_ms, state) in [
+        (0.0, State::Running),
+        (20_000.0, State::Paused),
+        (30_000.0, State::Running),
+    ] {
+        let mut status = led(1, 1);
+        status.nodes[0].state = state;
+        history.record(at_ms, &status, &[]);
+    }
+    let timeline = Timeline::new(&history, &[], MINUTE);
+    assert_eq!(timeline.lanes[0].phases.len(), 3);
+    assert_eq!(timeline.outages, []);
+}
+
+#[test]
 fn a_short_downtime_is_shaded_only_during_an_election() {
     let mut history = failover();
     history.writes = series([
