@@ -76,7 +76,7 @@ pub async fn measure(
 }
 
 async fn run(tab: &Tab, has_views: bool, options: &Options) -> Result<tabraft::Told> {
-    let look = "return { views: document.querySelector('main') !== null,\
+    let look = "return { views: document.getElementById('loading') === null,\
                          visible: document.visibilityState === 'visible' }";
     let wanted = serde_json::json!({ "views": has_views, "visible": true });
     let seen: Value = tab.run(look, Value::Null).await?;
