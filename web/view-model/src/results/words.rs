@@ -348,10 +348,10 @@ impl RowText {
                 } else {
                     difference.fact(*node)
                 };
-                // It follows the sentence on the last election, but may belong to any of them.
+                // It follows the sentence on the last election, but may have happened before it.
                 let has_several = row.elections().nth(1).is_some();
                 self.differences.push(match sentence.strip_prefix("Node ") {
-                    Some(rest) if has_several => format!("During these elections, node {rest}"),
+                    Some(rest) if has_several => format!("At one point, node {rest}"),
                     _ => sentence,
                 });
             }

@@ -278,7 +278,7 @@ fn a_step_down_is_not_told_as_the_end_of_several_elections() {
     row.effects.insert(0, (row.at_ms, step_down));
     let text = RowText::new(&row).all();
     assert!(
-        text.ends_with("During these elections, node 1 stepped down by itself."),
+        text.ends_with("At one point, node 1 stepped down by itself."),
         "{text}"
     );
 }
