@@ -17,6 +17,7 @@ pub mod downtime;
 mod election;
 mod election_words;
 mod label;
+mod latency;
 pub mod links;
 pub mod markdown;
 pub mod numbers;
@@ -202,6 +203,7 @@ impl Results {
         self.taken_back.clear();
         self.limit();
         downtime::update(&mut self.rows, &history.writes);
+        latency::update(&mut self.rows, &history.writes);
     }
 
     /// Removes the rows and the consequences from a moment on. Those that [`Self::handle`] has added itself stay.
@@ -233,6 +235,7 @@ impl Results {
             cause,
             effects: Vec::new(),
             downtime: Downtime::default(),
+            latency: None,
             settings: self.settings_at(at_ms, reports),
         };
         self.rows.insert(position, row);

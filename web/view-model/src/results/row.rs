@@ -6,6 +6,7 @@ use std::sync::Arc;
 use tabraft::node::facts::{RaisedTerm, Recovery};
 
 use super::downtime::Downtime;
+use super::latency::Latency;
 use super::links::LinkChange;
 use super::saved::SavedText;
 use super::words::changed_settings;
@@ -40,6 +41,7 @@ pub struct Row {
     /// The consequences, each with its time, oldest first.
     pub effects: Vec<(f64, Effect)>,
     pub downtime: Downtime,
+    pub latency: Option<Latency>,
     /// The settings that were in force just after the cause, if they are known.
     pub settings: Option<Arc<Settings>>,
 }

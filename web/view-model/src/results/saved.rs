@@ -91,6 +91,7 @@ impl SavedList {
                 cause: Cause::Saved(Arc::new(saved)),
                 effects: Vec::new(),
                 downtime: Downtime::default(),
+                latency: None,
                 settings: after.map(Arc::new),
             }
         });

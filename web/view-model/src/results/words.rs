@@ -7,7 +7,7 @@ use tabraft::node::facts::Recovery;
 
 use super::row::{Cause, Down, Effect, Experiment, Members, Row, SeriesKind};
 use crate::settings::{self, Unit, form, labels};
-use crate::text::figures::{ago, count, grouped};
+use crate::text::figures::{ago, count, duration_in_short, grouped};
 use crate::text::node_names::{name, nodes, subject, with_verb};
 use crate::write_result::Tone;
 use model::archive::ArchiveState;
@@ -96,6 +96,10 @@ impl RowText {
         }
         text.add_recoveries(row);
         text.add_downtime(row);
+        if let Some(latency) = row.latency {
+            let [before, after] = [latency.before_ms, latency.after_ms].map(duration_in_short);
+            text.say(format!("The median latency of this tab's writes was {before} just before, and {after} just after."));
+        }
         text.title.push('.');
         text.label = super::label::label(row);
         text

@@ -300,3 +300,25 @@ fn a_crash_before_the_list_began_does_not_get_the_time_of_the_election() {
             .contains("Earlier, node 1 crashed with its tab.")
     );
 }
+
+#[test]
+fn a_slow_disk_gives_the_latency_before_and_after_it() {
+    let mut tab = Tab::new();
+    let write = |tab: &mut Tab, latency_ms, seconds| {
+        for _ in 0..seconds {
+            tab.write_during(latency_ms, |_| {});
+            tab.script.now_ms += 1_000.0 - latency_ms;
+        }
+    };
+    write(&mut tab, 10.0, 6);
+    tab.occur(1, Occurrence::Disk(model::DiskFault::delay(200.0)));
+    tab.script.now_ms += 100.0;
+    write(&mut tab, 210.0, 4);
+    assert!(!tab.rows()[0].contains("latency"), "{:?}", tab.rows());
+    write(&mut tab, 210.0, 2);
+    let rows = tab.rows();
+    assert!(
+        rows[0].ends_with("was 10 ms just before, and 210 ms just after."),
+        "{rows:?}"
+    );
+}
