@@ -115,6 +115,11 @@ impl Canvas {
 pub struct Taken(Vec<Range<f64>>);
 
 impl Taken {
+    /// Keeps later texts away from this range.
+    pub fn block(&mut self, x: Range<f64>) {
+        self.0.push(x);
+    }
+
     /// Reserves the room for a text whose middle is as close to `x` as `bounds` allow. Returns that middle, if the room was free.
     pub fn take(&mut self, x: f64, text: &str, bounds: &Range<f64>) -> Option<f64> {
         let half = text_width(text) / 2.0 + 2.0;

@@ -93,10 +93,12 @@ fn draw_downtimes(canvas: &mut Canvas, outages: &[Outage], layout: &Layout) {
                 let at_least = if outage.is_over { "" } else { "≥ " };
                 let label = format!("{at_least}{}", seconds(outage.length_ms()));
                 let x = extent(layout, outage.from_ms, outage.to_ms, 2.0);
-                if let Some(x) = taken.take(x.start.midpoint(x.end), &label, &layout.axis) {
+                if let Some(middle) = taken.take(x.start.midpoint(x.end), &label, &layout.axis) {
                     let y = (layout.y(outage.length_ms()) - 10.0).max(layout.scale.start - 3.0);
-                    canvas.text((x, y), Anchor::Middle, canvas::BAD, &label);
+                    canvas.text((middle, y), Anchor::Middle, canvas::BAD, &label);
                 }
+                // A shorter downtime's label on this shade would seem to belong to it.
+                taken.block(x);
             }
         },
     );

@@ -84,6 +84,19 @@ fn a_failover_has_its_downtime_and_both_leaders() {
 }
 
 #[test]
+fn no_label_stands_on_the_shade_of_a_longer_downtime() {
+    let mut history = failover();
+    history.writes = series([
+        (10_000.0, 340.0, true),
+        (10_400.0, 20_000.0, true),
+        (50_000.0, 350.0, true),
+    ]);
+    let svg = draw(&history, MINUTE, SIZE).svg;
+    let has = |label| svg.contains(&format!(">{label} s<"));
+    assert_eq!(["0.34", "20.00", "0.35"].map(has), [false, true, true]);
+}
+
+#[test]
 fn a_resumed_leader_is_no_election() {
     let mut history = History {
         infers_points: true,
