@@ -15,6 +15,7 @@ use crate::error::{browser_error, warn_if_failed};
 use crate::page::{json, lesson_cluster, stored_settings, window};
 use browser::clock::ticking_ms;
 use browser::web_storage;
+use model::api::notice::Cause;
 use model::cluster::membership::Goal;
 use model::experiments::repeat::cast::Cast;
 use model::experiments::repeat::{Action, Plan, Progress, Step, Verb};
@@ -22,7 +23,7 @@ use model::experiments::write_rate::WriteRate;
 use model::protocol::storage_keys::session;
 use model::settings::Settings;
 use model::settings::address::Address;
-use model::{ApiError, Change, Code, FaultyLink, NodeStatus, Place, State, Stored};
+use model::{ApiError, Change, Code, FaultyLink, NodeStatus, Place, State, Stored, label};
 
 /// How often a run looks at its clock, in milliseconds.
 const TICK_MS: f64 = 25.0;
@@ -106,8 +107,18 @@ impl Repeat {
             Ok(Err(Failure { step, why })) => Progress::Failed { step, why },
             Err(_) => Progress::Stopped,
         };
-        control.counter.stop().await;
-        self.left.replace(control.peers.page.layers().own());
+        let page = control.peers.page;
+        if let Err(error) = control.counter.switch(false).await
+            && !page.is_closed()
+        {
+            let text = format!(
+                "“{}” could not be switched off. {}",
+                label!(keep_writing),
+                error.message
+            );
+            page.notices.add(Cause::Error(error.code), &text);
+        }
+        self.left.replace(page.layers().own());
         report(outcome);
     }
 

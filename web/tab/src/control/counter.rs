@@ -106,21 +106,6 @@ impl Counter {
         Ok(())
     }
 
-    /// Switches it off. If that fails, the writes go on, and a notice gives the reason.
-    pub(crate) async fn stop(&'static self) {
-        let page = self.peers.page;
-        if let Err(error) = self.switch(false).await
-            && !page.is_closed()
-        {
-            let text = format!(
-                "“{}” could not be switched off. {}",
-                label!(keep_writing),
-                error.message
-            );
-            page.notices.add(Cause::Counter, &text);
-        }
-    }
-
     pub fn rate(&self) -> WriteRate {
         self.rate.get()
     }
