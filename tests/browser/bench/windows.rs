@@ -109,10 +109,17 @@ async fn turn(case: &Case, build: &Path, nodes: usize, place: Place) -> Result<T
         let before = case.browser.windows().await?;
         let button =
             (place == Place::Windows).then_some(if id == 1 { "side-by-side" } else { "help" });
+        if button == Some("help") {
+            // The button changes a moment after the cluster is healthy.
+            tabs[id - 1]
+                .claims("help", &format!("OpenWindow({id})"))
+                .await?;
+        }
         waits.push(
             tabs[id - 1]
                 .eval(OPEN, json!({ "id": id, "button": button }))
-                .await?,
+                .await
+                .with_context(|| format!("moving node {id}"))?,
         );
         tabs.push(case.opened_tab(&before).await?);
         tabs[id].shows_badge("healthy").await?;
@@ -126,7 +133,10 @@ async fn turn(case: &Case, build: &Path, nodes: usize, place: Place) -> Result<T
     leader.close().await?;
     Ok(Turn {
         open_ms: median(waits).context("no tab was opened")?,
-        failover_ms: tabs[0].query("return window.longestWait").await?,
+        failover_ms: tabs[0]
+            .query("return window.longestWait")
+            .await
+            .context("waiting for the next leader")?,
         idle_ms,
         writing_ms,
     })
