@@ -133,6 +133,12 @@ pub async fn reset_half_done(case: &Case) -> Result<()> {
 
     // Close the frozen tab. Now another connection keeps a database open.
     frozen.close().await?;
+    // That tab has kept the first reset's lock for a second, and the browser releases it a moment after the tab closes.
+    let lock = model::protocol::names::RESETTER_LOCK;
+    tab.until(&format!(
+        "!(await navigator.locks.query()).held.some(({{ name }}) => name === '{lock}')"
+    ))
+    .await?;
     let cluster = tab.status().await?.cluster;
     let name = format!("tabraft:{cluster}:2");
     let keep = "await new Promise((ok, fail) => {\
