@@ -8,7 +8,9 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use model::archive::{Head, is_damaged, remains};
 use model::experiments::ledger::Ledger;
 use model::experiments::measure::row::Row;
+use model::experiments::repeat::Plan;
 use model::outcome::is_give_up;
+use model::settings::address::Address;
 use serde_json::Value;
 use tabraft::check::edn::read;
 use tabraft::check::linear::{Verdict, check};
@@ -207,6 +209,19 @@ fn released_histories_are_judged() {
         let operations = history.operations.len();
         assert!(operations > 500, "{operations} operations");
         assert_eq!(verdict, Verdict::Linearizable { operations });
+    }
+}
+
+/// Each link was copied from the page after an experiment. `steps` has the lines of its card in that build, after one for the start.
+#[test]
+fn released_links_repeat_the_same_steps() {
+    let links = json(&crate::workspace().join("tests/released/f72d7d9f/repeat_links.json"));
+    for released in links.as_array().unwrap() {
+        let link = released["link"].as_str().unwrap();
+        let plan = Plan::of_address(&Address::read(link)).unwrap().unwrap();
+        let lines = released["steps"].as_array().unwrap();
+        assert_eq!(plan.steps.len(), lines.len() - 1);
+        assert_eq!(plan.link().as_deref(), Ok(link));
     }
 }
 

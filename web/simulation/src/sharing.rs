@@ -177,7 +177,8 @@ mod tests {
     /// Loading repeats a run, and fails if a byte of it differs.
     #[test]
     fn later_released_runs_end_as_they_did() {
-        let files: [&[u8]; 9] = [
+        let files: [&[u8]; 10] = [
+            include_bytes!("../../../tests/released/f72d7d9f/simulated.tbrf"),
             include_bytes!("../../../tests/released/944a580c/simulated.tbrf"),
             include_bytes!("../../../tests/released/e73ef3f/simulated.tbrf"),
             include_bytes!("../../../tests/released/7d3f1b4/simulated.tbrf"),
