@@ -11,6 +11,7 @@ pub mod commands;
 pub mod events;
 pub mod folding;
 pub mod lanes;
+pub(crate) mod limits;
 pub mod marks;
 pub mod moment;
 pub mod pace;

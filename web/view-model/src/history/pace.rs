@@ -9,6 +9,9 @@ const SLICE_MS: f64 = 100.0;
 /// How many latencies are kept for the median. Under load, these are only the latest of the window.
 const LATENCIES_MAX: usize = 1_024;
 
+/// Stands for a latency that isn't known. So does any other negative one.
+pub const UNKNOWN_MS: f64 = -1.0;
+
 /// The figures in the bar.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Pace {
@@ -21,7 +24,7 @@ pub struct Pace {
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Tally {
     pub writes: u64,
-    /// Median and maximum latency in milliseconds, or 0 without any write.
+    /// Median and maximum latency in milliseconds, or 0 without any write. The median may be [`UNKNOWN_MS`].
     pub median_ms: f64,
     pub slowest_ms: f64,
 }
@@ -39,27 +42,33 @@ pub struct Meter {
 }
 
 impl Meter {
-    /// Counts an acknowledged call.
+    /// Counts an acknowledged call. A negative latency is unknown, because the tab was blocked or its clock was set back.
     pub fn done(&mut self, now_ms: f64, write: bool, latency_ms: f64) {
         if write {
             match self.slices.back_mut() {
                 Some((start, count)) if now_ms - *start < SLICE_MS => *count += 1,
                 _ => self.slices.push_back((now_ms, 1)),
             }
-            let place = self.tally.writes as usize % LATENCIES_MAX;
-            match self.taken_ms.get_mut(place) {
-                Some(oldest) => *oldest = latency_ms,
-                None => self.taken_ms.push(latency_ms),
+            if latency_ms >= 0.0 {
+                self.add_latency(now_ms, latency_ms);
             }
             self.tally.writes += 1;
-            self.tally.slowest_ms = self.tally.slowest_ms.max(latency_ms);
-            if self.latencies.len() == LATENCIES_MAX {
-                self.latencies.pop_front();
-            }
-            self.latencies.push_back((now_ms, latency_ms));
         }
         // Bounds the slices even if nobody reads the figures.
         self.forget(now_ms);
+    }
+
+    fn add_latency(&mut self, now_ms: f64, latency_ms: f64) {
+        if self.taken_ms.len() < LATENCIES_MAX {
+            self.taken_ms.push(latency_ms);
+        } else {
+            self.taken_ms[self.tally.writes as usize % LATENCIES_MAX] = latency_ms;
+        }
+        self.tally.slowest_ms = self.tally.slowest_ms.max(latency_ms);
+        if self.latencies.len() == LATENCIES_MAX {
+            self.latencies.pop_front();
+        }
+        self.latencies.push_back((now_ms, latency_ms));
     }
 
     pub fn pace(&mut self, now_ms: f64) -> Pace {
@@ -78,8 +87,13 @@ impl Meter {
         self.taken_ms.sort_by(f64::total_cmp);
         let median_ms = self.taken_ms.get(self.taken_ms.len() / 2).copied();
         self.taken_ms.clear();
+        let without_latencies = if self.tally.writes == 0 {
+            0.0
+        } else {
+            UNKNOWN_MS
+        };
         Tally {
-            median_ms: median_ms.unwrap_or(0.0),
+            median_ms: median_ms.unwrap_or(without_latencies),
             ..std::mem::take(&mut self.tally)
         }
     }
@@ -111,6 +125,15 @@ mod tests {
         meter.done(3_000.0, false, 1.0);
         assert!(meter.pace(3_000.0).writes_per_s <= 100.0);
         assert_eq!(meter.pace(10_000.0), Pace::default());
+    }
+
+    #[test]
+    fn a_write_with_a_negative_latency_counts_but_has_no_latency() {
+        let mut meter = Meter::default();
+        meter.done(0.0, true, -2_400.0);
+        assert_eq!(meter.pace(0.0).median_ms, None);
+        let tally = meter.tally();
+        assert_eq!((tally.writes, tally.median_ms), (1, UNKNOWN_MS));
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use super::pace::{Pace, Tally, WINDOW_MS};
+use super::pace::{Pace, Tally, UNKNOWN_MS, WINDOW_MS};
 
 /// Maximum number of entries. Beyond that, older neighbours are merged in pairs.
 pub const RATES_MAX: usize = 1_200;
@@ -21,7 +21,7 @@ pub struct Rate {
     pub to_ms: f64,
     pub writes: u64,
     /// Median and maximum latency, in milliseconds. For merged entries, the median is a mean,
-    /// weighted by the number of writes.
+    /// weighted by the number of writes. If the median is negative, neither is known.
     pub median_ms: f64,
     pub slowest_ms: f64,
 }
@@ -31,14 +31,26 @@ impl Rate {
         self.writes as f64 * 1_000.0 / (self.to_ms - self.from_ms).max(1.0)
     }
 
+    pub fn has_latencies(&self) -> bool {
+        self.median_ms >= 0.0
+    }
+
     fn join(self, later: Self) -> Self {
-        let writes = self.writes + later.writes;
-        let sum = self.median_ms * self.writes as f64 + later.median_ms * later.writes as f64;
+        let known = [self, later].into_iter().filter(Self::has_latencies);
+        let known_writes = known.clone().map(|rate| rate.writes as f64).sum::<f64>();
+        let sum = known
+            .map(|rate| rate.median_ms * rate.writes as f64)
+            .sum::<f64>();
+        let writes = self.writes.saturating_add(later.writes);
         Self {
             from_ms: self.from_ms,
             to_ms: later.to_ms,
             writes,
-            median_ms: sum / writes.max(1) as f64,
+            median_ms: if known_writes == 0.0 && writes > 0 {
+                UNKNOWN_MS
+            } else {
+                sum / known_writes.max(1.0)
+            },
             slowest_ms: self.slowest_ms.max(later.slowest_ms),
         }
     }
@@ -125,7 +137,7 @@ impl Rates {
     pub fn pace_at(&self, at_ms: f64) -> Pace {
         self.before(at_ms).map_or_else(Pace::default, |rate| Pace {
             writes_per_s: rate.per_second(),
-            median_ms: Some(rate.median_ms),
+            median_ms: rate.has_latencies().then_some(rate.median_ms),
         })
     }
 

@@ -13,12 +13,11 @@ use super::downtime::Downtime;
 use super::row::{Cause, Row, RowId};
 use super::words::RowText;
 use crate::history::History;
+use crate::history::limits::{clip, is_moment, is_text, keep_last};
 use model::settings::{Engine, Settings};
 
 /// The most sentences in one part of a row, and the most settings. No row of this build comes close.
 const LIST_MAX: usize = 256;
-/// The most bytes in a text. A longer one is cut when it is saved.
-const TEXT_MAX: usize = 4_096;
 
 /// What a row of an opened recording has instead of a cause and consequences.
 #[derive(Clone, Debug, PartialEq)]
@@ -47,33 +46,37 @@ struct SavedRow {
 pub struct SavedList(Vec<SavedRow>);
 
 impl SavedList {
-    pub fn new(rows: &[Row], history: &History, is_moment: fn(f64) -> bool) -> Self {
-        let save = |row: &Row| {
-            let mut text = RowText::new(row);
-            // A node's problem comes from another tab, which may have reported anything.
-            text.texts()
-                .for_each(|text| text.truncate(text.floor_char_boundary(TEXT_MAX)));
-            SavedRow {
-                number: row.number,
-                at_ms: row.at_ms,
-                text,
-                replay_ms: row.replayable_ms(history),
-                settings: [settings_before(row), row.settings.as_deref()]
-                    .map(|it| it.map(parameters)),
-            }
+    pub fn new(rows: &[Row], history: &History) -> Self {
+        let save = |row: &Row| SavedRow {
+            number: row.number,
+            at_ms: row.at_ms,
+            text: RowText::new(row),
+            replay_ms: row.replayable_ms(history),
+            settings: [settings_before(row), row.settings.as_deref()].map(|it| it.map(parameters)),
         };
-        let mut saved = Vec::from_iter(rows.iter().map(save));
-        saved.retain_mut(|row| row.is_sound(is_moment));
-        Self(saved)
+        let mut list = Self(rows.iter().map(save).collect());
+        // A node's problem comes from another tab, which may have reported anything.
+        list.keep_sound();
+        list
     }
 
-    /// `None` unless the rows are within the limits, and their times and numbers ascend.
-    pub fn into_rows(mut self, is_moment: fn(f64) -> bool) -> Option<Vec<Row>> {
-        let is_sound = self.0.len() <= ROWS_MAX
-            && self.0.iter_mut().all(|row| row.is_sound(is_moment))
-            && self.0.is_sorted_by(|older, newer| {
-                older.at_ms <= newer.at_ms && older.number < newer.number
-            });
+    /// Keeps the rows whose times and numbers ascend, and cuts them to their limits.
+    fn keep_sound(&mut self) {
+        let mut last_ms = 0.0;
+        let mut last_number = 0;
+        self.0.retain(|row| {
+            let follows = is_moment(row.at_ms) && last_ms <= row.at_ms && last_number < row.number;
+            if follows {
+                (last_ms, last_number) = (row.at_ms, row.number);
+            }
+            follows
+        });
+        keep_last(&mut self.0, ROWS_MAX);
+        self.0.iter_mut().for_each(SavedRow::cut_to_limits);
+    }
+
+    pub fn into_rows(mut self) -> Vec<Row> {
+        self.keep_sound();
         let mut last_id = RowId::default();
         let rows = self.0.into_iter().map(|row| {
             let [before, after] = row
@@ -95,23 +98,20 @@ impl SavedList {
                 settings: after.map(Arc::new),
             }
         });
-        is_sound.then(|| rows.collect())
+        rows.collect()
     }
 }
 
 impl SavedRow {
-    fn is_sound(&mut self, is_moment: fn(f64) -> bool) -> bool {
-        let are_short = |parameters: &Parameters| {
-            let is_short =
-                |(name, value): &(String, String)| name.len().max(value.len()) <= TEXT_MAX;
-            parameters.len() <= LIST_MAX && parameters.iter().all(is_short)
-        };
-        self.number > 0
-            && is_moment(self.at_ms)
-            && self.replay_ms.is_none_or(is_moment)
-            && self.text.details.len().max(self.text.differences.len()) <= LIST_MAX
-            && self.text.texts().all(|text| text.len() <= TEXT_MAX)
-            && self.settings.iter().flatten().all(are_short)
+    fn cut_to_limits(&mut self) {
+        self.replay_ms.take_if(|at_ms| !is_moment(*at_ms));
+        self.text.details.truncate(LIST_MAX);
+        self.text.differences.truncate(LIST_MAX);
+        self.text.texts().for_each(clip);
+        for parameters in self.settings.iter_mut().flatten() {
+            parameters.retain(|(name, value)| is_text(name) && is_text(value));
+            parameters.truncate(LIST_MAX);
+        }
     }
 }
 
@@ -141,7 +141,9 @@ fn parameters(settings: &Settings) -> Parameters {
 }
 
 #[test]
-fn rows_that_no_tab_can_have_saved_are_refused() {
+fn a_bad_row_costs_no_other_row() {
+    use crate::history::limits::TEXT_MAX;
+
     let row = |number| SavedRow {
         number,
         at_ms: f64::from(number),
@@ -149,25 +151,32 @@ fn rows_that_no_tab_can_have_saved_are_refused() {
         replay_ms: None,
         settings: [None, Some(parameters(&Settings::default()))],
     };
-    let is_opened = |change: fn(&mut Vec<SavedRow>)| {
-        let mut rows = vec![row(1), row(4)];
-        change(&mut rows);
-        SavedList(rows).into_rows(f64::is_finite).is_some()
+    let kept = |change: fn(&mut SavedRow)| {
+        let mut list = SavedList(vec![row(2), row(4), row(6)]);
+        change(&mut list.0[1]);
+        list.keep_sound();
+        list.0
     };
-    assert!(is_opened(|_| {}));
-    let changes: [fn(&mut Vec<SavedRow>); 8] = [
-        |rows| rows[0].number = 0,
-        |rows| rows[1].number = 1,
-        |rows| rows[0].at_ms = 9.0,
-        |rows| rows[1].at_ms = f64::INFINITY,
-        |rows| rows[0].replay_ms = Some(f64::NAN),
-        |rows| rows[0].text.title = "x".repeat(TEXT_MAX + 1),
-        |rows| rows[0].text.details = vec![String::new(); LIST_MAX + 1],
-        |rows| rows[0].settings[0] = Some(vec![Default::default(); LIST_MAX + 1]),
+    let misplacements: [fn(&mut SavedRow); 3] = [
+        |row| row.number = 2,
+        |row| row.at_ms = 1.0,
+        |row| row.at_ms = f64::INFINITY,
     ];
-    assert_eq!(changes.map(is_opened), [false; 8]);
-    let too_many = SavedList((1..=ROWS_MAX as u32 + 1).map(row).collect());
-    assert!(too_many.into_rows(f64::is_finite).is_none());
+    for misplace in misplacements {
+        assert_eq!(kept(misplace), [row(2), row(6)]);
+    }
+    let oversized = kept(|row| {
+        row.replay_ms = Some(f64::NAN);
+        row.text.title = "x".repeat(TEXT_MAX + 1);
+        row.text.details = vec![String::new(); LIST_MAX + 1];
+        row.settings[0] = Some(vec![Default::default(); LIST_MAX + 1]);
+    });
+    let cut = &oversized[1];
+    assert_eq!((cut.replay_ms, cut.text.title.len()), (None, TEXT_MAX));
+    assert_eq!(cut.text.details.len(), LIST_MAX);
+    assert_eq!(cut.settings[0].as_ref().map(Vec::len), Some(LIST_MAX));
+    let too_many = SavedList((1..=ROWS_MAX as u32 + 1).map(row).collect()).into_rows();
+    assert_eq!((too_many.len(), too_many[0].number), (ROWS_MAX, 2));
 }
 
 #[test]

@@ -9,24 +9,25 @@
 //! in `old_versions`, so that older runs can still be read.
 //!
 //! Whatever a file contains, the result of [`Run::decode`] is within the limits that the page has
-//! for its own history, in order of time, and finite.
+//! for its own history, in order of time, and finite. It leaves out any item that isn't, so that
+//! one bad value doesn't cost the whole file.
 
-mod encoding;
 mod old_commands;
 mod old_facts;
 mod old_links;
 mod old_points;
 mod old_versions;
+mod once;
 pub mod recent;
 mod saved_readings;
 pub mod trace;
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use tabraft::frame::{self, FrameError, Kind, VERSION_OFFSET};
 
-use self::encoding::{Once, clip, in_order, is_moment, is_text};
 use self::old_commands::CommandsV5;
 use self::old_facts::PointV6;
 use self::old_links::{LinksV8, PointV8};
@@ -34,11 +35,14 @@ use self::old_points::PointV5;
 use self::old_versions::{
     NodeV3, NodeV4, VERSION_3, VERSION_4, VERSION_5, VERSION_6, VERSION_7, VERSION_8,
 };
+use self::once::Once;
 use self::saved_readings::Image as ReadingsImage;
 use self::trace::Verdict;
 use crate::history::commands::{COMMANDS_MAX, KnownCommands};
 use crate::history::events::EVENTS_MAX;
+use crate::history::limits::{clip, is_moment, is_text, keep_in_order, keep_last, moment_or_zero};
 use crate::history::marks::{MARKS_MAX, Mark, Marks};
+use crate::history::pace::UNKNOWN_MS;
 use crate::history::points::{POINTS_MAX, Points};
 use crate::history::previews::{PREVIEWS_MAX, Previews};
 use crate::history::rates::{RATES_MAX, Rate, Rates};
@@ -135,55 +139,56 @@ pub fn encode<'a>(
             .nodes
             .iter()
             .take(NODES_MAX)
-            .map(|node| known.place(node, |status| nodes.push(clipped(status))))
+            .map(|node| known.place(node, |status| nodes.push(within_limits(status.clone()))))
             .collect(),
-        links: faulty.place(&sample.faults, |faults| {
-            let sound = faults.iter().filter(|link| is_fault(link));
-            links.push(sound.take(LINKS_MAX).copied().collect());
-        }),
+        links: faulty.place(&sample.faults, |faults| links.push(faults.to_vec())),
     });
     let samples = samples.collect();
-    // Other tabs may have reported anything.
-    let events = events.filter(|event| is_event(event));
-    let marks = history.marks.iter().filter(|mark| is_text(&mark.text));
     let readings = ReadingsImage::new(&history.readings, about.saved_ms);
     let places: Vec<AsOf> = nodes.iter().map(|node| node.as_of).collect();
     let disk_faults = Vec::from_iter(nodes.iter().map(|node| node.disk_fault));
-    let image = Image {
+    let mut image = Image {
         about,
         nodes,
         links,
         samples,
         rates: history.rates.iter().copied().collect(),
-        marks: marks.cloned().collect(),
+        marks: history.marks.iter().cloned().collect(),
         readings,
-        events: events.take(EVENTS_MAX).cloned().collect(),
+        events: events.cloned().collect(),
     };
-    let points = history
-        .points
-        .iter()
-        .filter(|point| !history.infers_points && is_point(point));
+    // Other tabs may have reported anything.
+    image.keep_sound();
+    let points = history.points.iter();
+    let mut points =
+        Vec::from_iter(points.filter(|point| !history.infers_points && is_point(point)));
     let mut commands = history.commands.list();
     commands.retain(is_command);
-    frame::encode(
-        Kind::Run,
-        &(
-            image,
-            points.collect::<Vec<_>>(),
-            commands,
-            places,
-            Vec::from_iter(history.previews.iter()),
-            disk_faults,
-            // A clock that was set back by decades must not make the file unreadable.
-            Some(&history.writes).filter(|writes| writes.is_sound(is_moment)),
-            SavedList::new(rows, history, is_moment),
-        ),
-    )
+    let previews = Vec::from_iter(history.previews.iter());
+    let writes = Some(&history.writes);
+    let list = SavedList::new(rows, history);
+    loop {
+        let contents = (
+            &image,
+            &points,
+            &commands,
+            &places,
+            &previews,
+            &disk_faults,
+            writes,
+            &list,
+        );
+        let file = frame::encode(Kind::Run, &contents);
+        if file.len() <= Kind::Run.payload_max() || points.is_empty() {
+            return file;
+        }
+        // A larger file couldn't be opened.
+        points.drain(..points.len().div_ceil(4));
+    }
 }
 
 /// Cuts all texts and lists of a status to their maximum sizes.
-fn clipped(node: &NodeStatus) -> NodeStatus {
-    let mut node = node.clone();
+fn within_limits(mut node: NodeStatus) -> NodeStatus {
     clip(&mut node.digest);
     clip(&mut node.problem);
     clip(&mut node.tab);
@@ -193,6 +198,7 @@ fn clipped(node: &NodeStatus) -> NodeStatus {
     node.learners.truncate(LIST_MAX);
     node.terms.truncate(LIST_MAX);
     node.progress.truncate(LIST_MAX);
+    node.disk_fault.delay_ms = moment_or_zero(node.disk_fault.delay_ms);
     node
 }
 
@@ -211,13 +217,14 @@ fn upgrade((image, points, commands, places): PayloadV8) -> Payload {
 
 impl Run {
     /// # Errors
-    /// What is wrong with the frame, or `Contents` if its contents can't be a run.
+    /// What is wrong with the frame, or `Contents` if it doesn't decode or has no valid sample.
     pub fn decode(bytes: &[u8]) -> Result<Self, FrameError> {
         let mut previews = Vec::<Arc<Preview>>::new();
         let mut disk_faults = Vec::<DiskFault>::new();
         let (mut writes, mut list) = (None::<WriteSeries>, None::<SavedList>);
         let alone = |image| (image, Vec::new(), Vec::new(), Vec::new());
-        let (mut image, points, commands, places): Payload = match bytes.get(VERSION_OFFSET) {
+        let (mut image, mut points, mut commands, places): Payload = match bytes.get(VERSION_OFFSET)
+        {
             Some(&VERSION_3) => {
                 alone(frame::decode::<Image<NodeV3, LinksV8>>(Kind::Run, bytes)?.upgrade())
             }
@@ -270,22 +277,16 @@ impl Run {
         for (node, as_of) in image.nodes.iter_mut().zip(places) {
             node.as_of = as_of;
         }
-        let is_sound = points.len() <= POINTS_MAX
-            && commands.len() <= COMMANDS_MAX
-            && previews.len() <= PREVIEWS_MAX
-            && writes
-                .as_ref()
-                .is_none_or(|writes| writes.is_sound(is_moment))
-            && points.iter().all(is_point)
-            && commands.iter().all(is_command);
-        let mut run = image
-            .run()
-            .filter(|_| is_sound)
-            .ok_or(FrameError::Contents)?;
+        points.retain(is_point);
+        keep_last(&mut points, POINTS_MAX);
+        commands.retain(is_command);
+        keep_last(&mut commands, COMMANDS_MAX);
+        keep_last(&mut previews, PREVIEWS_MAX);
+
+        let mut run = image.run().ok_or(FrameError::Contents)?;
         run.history.writes = writes.unwrap_or_default();
-        if let Some(list) = list {
-            run.rows = Some(list.into_rows(is_moment).ok_or(FrameError::Contents)?);
-        }
+        run.history.writes.keep_sound();
+        run.rows = list.map(SavedList::into_rows);
         if points.is_empty() {
             run.history.infer_points();
         }
@@ -331,36 +332,43 @@ impl<Node: Into<NodeStatus>> Image<Node, LinksV8> {
 }
 
 impl Image {
-    /// `None` if the contents can't be a run. Pages never save a run without a sample.
-    fn run(self) -> Option<Run> {
-        let bounded = (1..=SAMPLES_MAX).contains(&self.samples.len())
-            && self.rates.len() <= RATES_MAX
-            && self.marks.len() <= MARKS_MAX
-            && self.events.len() <= EVENTS_MAX
-            && self.links.iter().all(|faults| faults.len() <= LINKS_MAX);
-        let sound = bounded
-            && is_about(&self.about)
-            && self.nodes.iter().all(is_status)
-            && self.links.iter().flatten().all(is_fault)
-            && in_order(
-                self.samples
-                    .iter()
-                    .map(|sample| (sample.at_ms, sample.until_ms)),
-            )
-            && in_order(self.rates.iter().map(|rate| (rate.from_ms, rate.to_ms)))
-            && self.rates.iter().all(is_rate)
-            && in_order(self.marks.iter().map(|mark| (mark.at_ms, mark.at_ms)))
-            && self.marks.iter().all(|mark| is_text(&mark.text))
-            && self.events.iter().all(is_event);
-        if !sound {
+    /// Leaves out or cuts the items that are invalid, out of order or beyond a limit.
+    fn keep_sound(&mut self) {
+        self.about.keep_sound();
+        for faults in &mut self.links {
+            faults.retain(is_fault);
+            faults.truncate(LINKS_MAX);
+        }
+        keep_in_order(&mut self.samples, |sample| (sample.at_ms, sample.until_ms));
+        keep_last(&mut self.samples, SAMPLES_MAX);
+
+        keep_in_order(&mut self.rates, |rate| (rate.from_ms, rate.to_ms));
+        keep_last(&mut self.rates, RATES_MAX);
+        for rate in &mut self.rates {
+            if !is_moment(rate.median_ms) || !is_moment(rate.slowest_ms) {
+                (rate.median_ms, rate.slowest_ms) = (UNKNOWN_MS, 0.0);
+            }
+        }
+
+        self.marks.retain(|mark| is_text(&mark.text));
+        keep_in_order(&mut self.marks, |mark| (mark.at_ms, mark.at_ms));
+        keep_last(&mut self.marks, MARKS_MAX);
+        self.events.retain(is_event);
+        keep_last(&mut self.events, EVENTS_MAX);
+    }
+
+    /// `None` if no sample is valid. Pages never save a run without a sample.
+    fn run(mut self) -> Option<Run> {
+        self.keep_sound();
+        let nodes = self.nodes.into_iter().map(within_limits);
+        let nodes: Vec<_> = nodes.map(Arc::new).collect();
+        let links: Vec<Arc<[FaultyLink]>> = self.links.into_iter().map(Arc::from).collect();
+        let samples = self.samples.into_iter();
+        let samples =
+            VecDeque::from_iter(samples.filter_map(|sample| sample.sample(&nodes, &links)));
+        if samples.is_empty() {
             return None;
         }
-        let nodes: Vec<_> = self.nodes.into_iter().map(Arc::new).collect();
-        let links: Vec<Arc<[FaultyLink]>> = self.links.into_iter().map(Arc::from).collect();
-        let samples = self
-            .samples
-            .into_iter()
-            .map(|sample| sample.sample(&nodes, &links));
         Some(Run {
             about: self.about,
             history: History {
@@ -370,11 +378,11 @@ impl Image {
                 points: Points::default(),
                 commands: KnownCommands::default(),
                 previews: Previews::default(),
-                samples: samples.collect::<Option<_>>()?,
+                samples,
                 rates: Rates(self.rates.into()),
                 writes: WriteSeries::default(),
                 marks: Marks(self.marks.into()),
-                readings: self.readings.readings()?,
+                readings: self.readings.readings(),
             },
             events: self.events.into_iter().zip(1..).map(numbered).collect(),
             rows: None,
@@ -409,25 +417,19 @@ impl SampleImage {
     }
 }
 
-fn is_about(about: &About) -> bool {
-    let settings = &about.settings;
-    is_text(&about.build)
-        && is_text(&about.cluster)
-        && is_moment(about.saved_ms)
-        && settings.len() <= LIST_MAX
-        && settings
-            .iter()
-            .all(|(name, value)| is_text(name) && is_text(value))
+impl About {
+    fn keep_sound(&mut self) {
+        clip(&mut self.build);
+        clip(&mut self.cluster);
+        self.saved_ms = moment_or_zero(self.saved_ms);
+        self.settings
+            .retain(|(name, value)| is_text(name) && is_text(value));
+        self.settings.truncate(LIST_MAX);
+    }
 }
 
 fn is_status(node: &NodeStatus) -> bool {
-    is_text(&node.digest)
-        && is_text(&node.problem)
-        && is_text(&node.tab)
-        && is_moment(node.disk_fault.delay_ms)
-        && node.voters.len().max(node.learners.len()) <= LIST_MAX
-        && node.outgoing.len() <= LIST_MAX
-        && node.terms.len().max(node.progress.len()) <= LIST_MAX
+    within_limits(node.clone()) == *node
 }
 
 fn is_fault(link: &FaultyLink) -> bool {
@@ -440,10 +442,6 @@ fn is_fault(link: &FaultyLink) -> bool {
         && fault
             .flapping
             .is_none_or(|it| it.is_valid() && is_moment(it.since_ms as f64))
-}
-
-fn is_rate(rate: &Rate) -> bool {
-    is_moment(rate.median_ms) && is_moment(rate.slowest_ms)
 }
 
 fn is_point(point: &Point) -> bool {

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::encoding::{Once, clip, in_order, is_moment, is_text};
+use super::once::Once;
+use crate::history::limits::{clip, keep_in_order, keep_last, moment_or_zero};
 use crate::history::readings::{Pair, READINGS_MAX, ROWS_MAX, Reading, Readings, Source};
 
 #[derive(Default, Serialize, Deserialize)]
@@ -70,24 +71,21 @@ impl Image {
         }
     }
 
-    /// `None` if the contents can't be readings.
-    pub fn readings(self) -> Option<Readings> {
-        let times = self
-            .readings
-            .iter()
-            .map(|reading| (reading.from_ms, reading.to_ms));
-        let sound = self.readings.len() <= READINGS_MAX
-            && self.pairs.len() <= READINGS_MAX * ROWS_MAX
-            && in_order(times)
-            && is_moment(self.forgotten_ms)
-            && self.sources.iter().all(|source| is_text(&source.prefix))
-            && self
-                .pairs
-                .iter()
-                .all(|pair| is_text(&pair.key) && is_text(&pair.value));
-        if !sound {
-            return None;
+    /// Leaves out the readings that are invalid.
+    pub fn readings(mut self) -> Readings {
+        for source in &mut self.sources {
+            clip(&mut source.prefix);
         }
+        for pair in &mut self.pairs {
+            clip(&mut pair.key);
+            clip(&mut pair.value);
+        }
+        self.pairs.truncate(READINGS_MAX * ROWS_MAX);
+        keep_in_order(&mut self.readings, |reading| {
+            (reading.from_ms, reading.to_ms)
+        });
+        keep_last(&mut self.readings, READINGS_MAX);
+
         let sources: Vec<_> = self.sources.into_iter().map(Arc::new).collect();
         let pairs: Vec<_> = self.pairs.into_iter().map(Arc::new).collect();
         let reading = |saved: ReadingImage| {
@@ -101,15 +99,11 @@ impl Image {
                 more: saved.more,
             })
         };
-        Some(Readings {
-            readings: self
-                .readings
-                .into_iter()
-                .map(reading)
-                .collect::<Option<_>>()?,
+        Readings {
+            readings: self.readings.into_iter().filter_map(reading).collect(),
             holds: false,
-            forgotten_ms: self.forgotten_ms,
+            forgotten_ms: moment_or_zero(self.forgotten_ms),
             bytes: pairs.iter().map(|pair| pair.bytes()).sum(),
-        })
+        }
     }
 }

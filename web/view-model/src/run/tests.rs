@@ -1,8 +1,8 @@
 use tabraft::frame;
 
-use super::encoding::TEXT_MAX;
 use super::*;
 use crate::diagram::{Filter, View};
+use crate::history::limits::TEXT_MAX;
 use crate::history::marks::MarkKind;
 use crate::history::pace::Tally;
 use crate::history::readings::tests::rows;
@@ -265,70 +265,162 @@ fn whatever_is_kept_can_be_opened() {
     assert_eq!(run.events, [Arc::new(event(2.0, "so"))]);
 }
 
-/// Whether a changed image is refused even though its checksum is correct.
-fn refused(change: impl FnOnce(&mut Image)) -> bool {
-    refused_payload(|(image, ..)| change(image))
-}
-
-fn refused_payload(change: impl FnOnce(&mut Payload)) -> bool {
-    refused_contents(|(payload, ..)| change(payload))
-}
-
-fn refused_contents(change: impl FnOnce(&mut Contents)) -> bool {
+/// Opens a file whose contents were changed, and whose checksum is correct.
+fn open_changed(change: impl FnOnce(&mut Contents)) -> Result<Run, FrameError> {
     let mut contents: Contents = frame::decode(Kind::Run, &saved()).expect("an image");
     change(&mut contents);
-    let bytes = frame::encode(Kind::Run, &contents);
-    Run::decode(&bytes).err() == Some(FrameError::Contents)
+    Run::decode(&frame::encode(Kind::Run, &contents))
+}
+
+/// How many items each part of a run has.
+fn sizes(run: &Run) -> [(&'static str, usize); 10] {
+    let history = &run.history;
+    let faults = history.samples.iter().map(|sample| sample.faults.len());
+    [
+        ("samples", history.samples.len()),
+        ("faults", faults.sum()),
+        ("rates", history.rates.iter().count()),
+        ("marks", history.marks.iter().count()),
+        ("readings", history.readings.readings.len()),
+        ("points", history.points.iter().len()),
+        ("commands", history.commands.list().len()),
+        (
+            "writes",
+            history.writes.acknowledged(f64::MIN, f64::MAX).len(),
+        ),
+        ("events", run.events.len()),
+        ("rows", run.rows.as_ref().map_or(0, Vec::len)),
+    ]
+}
+
+/// Checks that a change costs one item of each of these parts, and nothing else.
+#[track_caller]
+fn costs(parts: &[&str], change: impl FnOnce(&mut Contents)) {
+    let whole = sizes(&open_changed(|_| {}).expect("a run"));
+    let run = open_changed(change).expect("the file doesn't open");
+    let expected = whole.map(|(part, size)| (part, size - usize::from(parts.contains(&part))));
+    assert_eq!(sizes(&run), expected);
+    draw(&run);
+}
+
+#[track_caller]
+fn image_costs(parts: &[&str], change: impl FnOnce(&mut Image)) {
+    costs(parts, |((image, ..), ..)| change(image));
 }
 
 #[test]
-fn what_cannot_be_a_run_is_refused() {
-    assert!(!refused(|_| {}));
-    assert!(refused_contents(
-        |(.., writes, _)| *writes = Some(series([(-9.0, 5.0, true)]))
-    ));
-    assert!(refused_contents(|(.., list)| {
-        let (history, results) = with_list();
-        let newest_first = Vec::from_iter(results.rows().iter().rev().cloned());
-        *list = SavedList::new(&newest_first, &history, is_moment);
-    }));
-    assert!(refused_payload(
-        |(_, points, ..)| points[0].turn.stamp = Stamp::MAX
-    ));
-    assert!(refused_payload(
-        |(.., commands, _)| commands[0].2 = Command::Text("x".repeat(TEXT_MAX + 1))
-    ));
-    assert!(refused(|image| image.samples.clear()));
-    assert!(refused(|image| image.samples.swap(0, 1)));
-    assert!(refused(|image| image.samples[0].at_ms = f64::NAN));
-    assert!(refused(|image| image.samples[0].until_ms = 1e300));
-    assert!(refused(|image| image.samples[1].nodes[0] = 99));
-    assert!(refused(|image| image.samples[1].nodes.swap(0, 1)));
-    assert!(refused(|image| image.samples[1].links = 99));
-    assert!(refused(|image| image.rates[0].to_ms = 0.0));
-    assert!(refused(|image| image.rates[0].median_ms = -1.0));
-    assert!(refused(|image| image.marks[0].at_ms = f64::INFINITY));
-    assert!(refused(|image| image.links[1][0].fault.loss_pct = f64::NAN));
+fn a_bad_value_costs_its_own_item_and_not_the_file() {
+    image_costs(&[], |image| image.rates[0].median_ms = -1.0);
+    image_costs(&[], |image| image.rates[0].slowest_ms = f64::NAN);
+    image_costs(&["rates"], |image| image.rates[0].to_ms = 0.0);
+    image_costs(&["marks"], |image| image.marks[0].at_ms = f64::INFINITY);
+    image_costs(&["events"], |image| image.events[0].at_ms = -1.0);
+    image_costs(&[], |image| image.about.cluster = "x".repeat(TEXT_MAX + 1));
+    image_costs(&[], |image| image.about.saved_ms = f64::NAN);
+
+    image_costs(&["samples"], |image| image.samples.swap(0, 1));
+    image_costs(&["samples"], |image| image.samples[0].at_ms = f64::NAN);
+    image_costs(&["samples"], |image| image.samples[0].until_ms = 1e300);
+    image_costs(&["samples"], |image| image.samples[1].nodes[0] = 99);
+    image_costs(&["samples"], |image| image.samples[1].nodes.swap(0, 1));
+    image_costs(&["samples"], |image| image.samples[1].links = 99);
+    image_costs(&["faults"], |image| {
+        image.links[1][0].fault.loss_pct = f64::NAN
+    });
     let never_up = Some(model::Flapping::new(100, 0));
-    assert!(refused(|image| image.links[1][0].fault.flapping = never_up));
-    assert!(refused(|image| image.readings.readings.swap(0, 1)));
-    assert!(refused(
-        |image| image.readings.readings[0].from_ms = f64::NAN
-    ));
-    assert!(refused(|image| image.readings.readings[1].to_ms = 0.0));
-    assert!(refused(|image| image.readings.readings[0].source = 99));
-    assert!(refused(|image| image.readings.readings[1].rows[0] = 99));
-    assert!(refused(
-        |image| image.readings.readings[0].rows = vec![0; ROWS_MAX + 1]
-    ));
-    assert!(refused(|image| image.readings.forgotten_ms = -1.0));
-    assert!(refused(
-        |image| image.about.cluster = "x".repeat(TEXT_MAX + 1)
-    ));
-    assert!(refused(|image| {
-        let mark = image.marks[0].clone();
-        image.marks = vec![mark; MARKS_MAX + 1];
-    }));
+    image_costs(&["faults"], |image| {
+        image.links[1][0].fault.flapping = never_up
+    });
+
+    let readings = &["readings"];
+    image_costs(readings, |image| image.readings.readings.swap(0, 1));
+    image_costs(readings, |image| {
+        image.readings.readings[0].from_ms = f64::NAN
+    });
+    image_costs(readings, |image| image.readings.readings[1].to_ms = 0.0);
+    image_costs(readings, |image| image.readings.readings[0].source = 99);
+    image_costs(readings, |image| image.readings.readings[1].rows[0] = 99);
+    image_costs(readings, |image| {
+        image.readings.readings[0].rows = vec![0; ROWS_MAX + 1]
+    });
+    image_costs(&[], |image| image.readings.forgotten_ms = -1.0);
+
+    costs(&["points"], |((_, points, ..), ..)| {
+        points[0].turn.stamp = Stamp::MAX
+    });
+    let long = Command::Text("x".repeat(TEXT_MAX + 1));
+    costs(&["commands"], |((.., commands, _), ..)| {
+        commands[0].2 = long
+    });
+    costs(&[], |(_, _, disk_faults, ..)| {
+        disk_faults[0].delay_ms = -1.0
+    });
+    let one_before_1970 = series([(-9.0, 5.0, true), (1_500.0, 5.0, true)]);
+    costs(&["writes"], |(.., writes, _)| {
+        *writes = Some(one_before_1970)
+    });
+}
+
+#[test]
+fn of_too_many_items_the_newest_are_opened() {
+    let run = open_changed(|((image, ..), ..)| {
+        let mark = |number| Mark {
+            at_ms: number as f64,
+            ..image.marks[0].clone()
+        };
+        image.marks = (0..=MARKS_MAX).map(mark).collect();
+    });
+    let marks = run.expect("a run").history.marks;
+    assert_eq!((marks.0.len(), marks.0[0].at_ms), (MARKS_MAX, 1.0));
+}
+
+#[test]
+fn a_file_without_a_sample_is_no_run() {
+    let run = open_changed(|((image, ..), ..)| image.samples.clear());
+    assert_eq!(run.err(), Some(FrameError::Contents));
+}
+
+#[test]
+fn a_recording_that_outgrows_the_format_loses_its_oldest_points() {
+    let mut history = history();
+    let count = Kind::Run.payload_max() / TEXT_MAX;
+    for number in 0..count {
+        let note = What::Note(format!("{number:TEXT_MAX$}"));
+        history.points.push(Point::new(number as f64, 1, 1, note));
+    }
+    let run = Run::decode(&encode(about(), &history, &[], [].iter())).expect("a run");
+    let newest = |history: &History| history.points.iter().last().map(|point| point.what.clone());
+    assert_eq!(newest(&run.history), newest(&history));
+    assert!(run.history.points.iter().len() >= count / 2);
+}
+
+/// That build saved this file after its tab was blocked, and then refused to open it.
+#[test]
+fn a_released_recording_with_a_negative_latency_opens() {
+    let file = include_bytes!("../../../../tests/released/f72d7d9f/negative_latency.tbrf");
+    let ((image, points, ..), ..): Contents = frame::decode(Kind::Run, file).expect("version 9");
+    let bad = image.rates.iter().find(|rate| rate.median_ms < 0.0);
+    let bad = bad.expect("no latency is negative");
+
+    let run = Run::decode(file).expect("a run");
+    let writes = |rate: &Rate| (rate.from_ms, rate.writes);
+    assert!(
+        run.history
+            .rates
+            .iter()
+            .map(writes)
+            .eq(image.rates.iter().map(writes))
+    );
+    assert_eq!(run.history.samples.len(), image.samples.len());
+    assert_eq!(run.history.points.iter().len(), points.len());
+    assert!(
+        run.history
+            .rates
+            .pace_at(bad.to_ms)
+            .median_ms
+            .is_none_or(|ms| ms > 0.0)
+    );
+    draw(&run);
 }
 
 #[test]

@@ -92,6 +92,12 @@ pub fn words(history: &History, at_ms: f64) -> String {
             figures::duration(rate.slowest_ms),
         );
         words += &match rate.writes {
+            writes if !rate.has_latencies() => {
+                format!(
+                    "; just before: {}",
+                    figures::count(writes, "write", "writes")
+                )
+            }
             1 => format!("; just before: one write, {median}"),
             few @ ..10 => format!("; just before: {few} writes, slowest {slowest}"),
             _ => {

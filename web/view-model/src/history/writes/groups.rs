@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::history::limits::{is_moment, keep_in_order, keep_last};
+
 /// The most groups in one list. Each takes 40 bytes.
 pub const GROUPS_MAX: usize = 32_768;
 /// How many groups are left after merging.
@@ -89,15 +91,14 @@ impl Groups {
         });
     }
 
-    pub fn is_sound(&self, is_moment: fn(f64) -> bool) -> bool {
-        let times = |group: &Group| [group.from_ms, group.slowest_sent_ms, group.to_ms];
-        let has_latencies = |group: &Group| {
+    pub fn keep_sound(&mut self) {
+        self.0.retain(|group| {
             let latencies = [group.fastest_ms, group.slowest_ms].map(f64::from);
-            latencies.is_sorted() && latencies.into_iter().all(is_moment)
-        };
-        self.0.len() <= GROUPS_MAX
-            && self.0.iter().flat_map(times).all(is_moment)
-            && self.0.iter().flat_map(times).is_sorted()
-            && self.0.iter().all(has_latencies)
+            latencies.is_sorted()
+                && latencies.into_iter().all(is_moment)
+                && (group.from_ms..=group.to_ms).contains(&group.slowest_sent_ms)
+        });
+        keep_in_order(&mut self.0, |group| (group.from_ms, group.to_ms));
+        keep_last(&mut self.0, GROUPS_MAX);
     }
 }

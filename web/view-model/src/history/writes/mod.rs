@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use self::groups::Groups;
 pub use self::groups::{GROUPS_MAX, Group};
+use crate::history::limits::{is_moment, keep_in_order, keep_last};
 use model::WriteEvent;
 use model::experiments::ledger::writes::Waits;
 
@@ -167,19 +168,16 @@ impl WriteSeries {
         });
     }
 
-    /// Whether a series from a file is within the limits, in order of time, and has only times that `is_moment` accepts.
-    pub fn is_sound(&self, is_moment: fn(f64) -> bool) -> bool {
-        let outages = self.outages.iter().chain(&self.open);
-        let times = || {
-            outages
-                .clone()
-                .flat_map(|outage| [outage.from_ms, outage.to_ms])
-        };
-        self.outages.len() <= OUTAGES_MAX
-            && times().all(is_moment)
-            && times().is_sorted()
-            && self.acknowledged.is_sound(is_moment)
-            && self.failed.is_sound(is_moment)
+    /// Leaves out what a series from a file has beyond the limits, out of order, or at an invalid time.
+    pub fn keep_sound(&mut self) {
+        keep_in_order(&mut self.outages, |outage| (outage.from_ms, outage.to_ms));
+        keep_last(&mut self.outages, OUTAGES_MAX);
+        let last_end_ms = self.outages.last().map_or(0.0, |outage| outage.to_ms);
+        self.open = self.open.filter(|open| {
+            is_moment(open.to_ms) && [last_end_ms, open.from_ms, open.to_ms].is_sorted()
+        });
+        self.acknowledged.keep_sound();
+        self.failed.keep_sound();
     }
 }
 

@@ -85,7 +85,7 @@ fn an_outage_that_still_lasts_grows_until_the_tab_is_frozen() {
 fn an_hour_fits_and_keeps_every_count_and_its_slowest_write() {
     let series = steady(0.0, 3_600_000.0, 60_000.0..60_700.0);
     let groups = series.acknowledged(ALWAYS.0, ALWAYS.1);
-    assert!(series.is_sound(f64::is_finite));
+    assert!(is_sound(&series));
     assert_eq!(size_of::<Group>(), 40);
     assert_eq!(groups.iter().map(|group| group.writes).sum::<u32>(), 72_000);
     let is_slowest = |group: &Group| (group.slowest_sent_ms, group.slowest_ms) == (60_000.0, 705.0);
@@ -99,7 +99,7 @@ fn an_hour_fits_and_keeps_every_count_and_its_slowest_write() {
 fn the_shortest_outages_are_dropped_first() {
     let latency = |n| if n == 3 { 90.0 } else { 20.0 };
     let series = series((0..20_000).map(|n| (f64::from(n) * 100.0, latency(n), true)));
-    assert!(series.is_sound(f64::is_finite));
+    assert!(is_sound(&series));
     assert_eq!(outages(&series)[0], (300.0, 390.0, true));
 }
 
@@ -117,5 +117,12 @@ fn a_clock_that_is_set_back_leaves_the_series_in_order() {
     series.handle(WriteEvent::Sent { at_ms: 500.0 });
     let (sent_ms, at_ms) = (500.0, 900.0);
     series.handle(WriteEvent::Acknowledged { sent_ms, at_ms });
-    assert!(series.is_sound(f64::is_finite));
+    assert!(is_sound(&series));
+}
+
+/// Whether a recording would keep all of it.
+fn is_sound(series: &WriteSeries) -> bool {
+    let mut kept = series.clone();
+    kept.keep_sound();
+    kept == *series
 }

@@ -253,8 +253,8 @@ fn saved_rows_are_the_same_after_the_recording_has_dropped_their_events() {
     tab.update();
     tab.script.history.points.keep_newest(1);
     let rows = tab.results.rows();
-    let saved = SavedList::new(rows, &tab.script.history, f64::is_finite);
-    let opened = saved.into_rows(f64::is_finite).unwrap();
+    let saved = SavedList::new(rows, &tab.script.history);
+    let opened = saved.into_rows();
     let shown = |rows: &[Row]| {
         let parts = |row: &Row| {
             (
