@@ -10,9 +10,11 @@
 //!   before that moment, it never does again, and if after, it does so after its invocation. If the
 //!   full history had a valid order, the part after that moment is a valid order for the rest.
 //! - **Keys that other clients write are left out.** Other clients announce the keys that they are
-//!   about to write, as hashes ([`Journal::others_write`]). A key is also left out if it has a value
-//!   that this client didn't write. A contradiction is reported only if it is found again after
-//!   [`SETTLED_US`], when all announcements have arrived.
+//!   about to write, as hashes ([`Journal::others_write`]). A contradiction is reported only if it is
+//!   found again after [`SETTLED_US`], when all announcements have arrived.
+//! - **A value that the journal has never seen proves no violation.** A client that ended before
+//!   this one began may have left a write on its way. Such a value is reported as [`Unexplained`],
+//!   and its key is left out from then on. An earlier value that returns is a violation.
 //! - **Writes from before this client began may still be in the log, uncommitted.** Nobody may be
 //!   left to announce them. They take effect before this client's first acknowledged write does, so
 //!   a contradiction is reported only if it remains without the reads before that write.
@@ -53,6 +55,37 @@ pub struct Standing {
     pub left_out: u64,
     /// A contradiction. Once found, it is never removed.
     pub broken: Option<Broken>,
+    /// The first value that no known client has written. Once found, it is never removed.
+    pub unexplained: Option<Unexplained>,
+}
+
+impl Standing {
+    /// `None` if there is no verdict, because nothing was checked or a value is unexplained.
+    pub fn is_linearizable(&self) -> Option<bool> {
+        if self.broken.is_some() {
+            return Some(false);
+        }
+        (self.operations > 0 && self.unexplained.is_none()).then_some(true)
+    }
+}
+
+/// A value that appeared although this client didn't write it, and no other client announced a write.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Unexplained {
+    pub key: String,
+    pub value: Bytes,
+}
+
+impl fmt::Display for Unexplained {
+    fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
+        write!(
+            f,
+            "key {:?} had the value {:?}, which no recorded operation wrote. It may come from a tab that was closed before \
+             this one opened",
+            self.key,
+            String::from_utf8_lossy(&self.value)
+        )
+    }
 }
 
 /// A contradiction in the history.
@@ -293,10 +326,6 @@ impl Journal {
         match check(&window, Initial::Unknown, WORK_MAX) {
             Verdict::Linearizable { .. } => self.count(key, true),
             Verdict::TooHard { .. } => self.count(key, false),
-            Verdict::NotLinearizable { .. } if has_foreign_value(&window) => {
-                self.shared.add(hash(key));
-                self.count(key, false);
-            }
             Verdict::NotLinearizable { .. } => {
                 let suspicion = Suspicion {
                     since: now,
@@ -313,19 +342,24 @@ impl Journal {
         let is_alone =
             !self.shared.has(hash(key)) && suspicion.revision <= self.revisions.own_up_to;
         let mut window = self.window(key);
+        // With revisions, it is known that no other client has written.
+        let unknown = unknown_value(&window).filter(|_| suspicion.revision == 0);
         window.retain(|it| it.call != Call::Get || it.invoked >= self.first_write_at);
         if is_alone
             && let Verdict::NotLinearizable { key, reason, .. } =
                 check(&window, Initial::Unknown, WORK_MAX)
         {
-            self.standing.broken = Some(Broken {
-                key: Some(key),
-                reason,
-            });
-        } else {
-            self.shared.add(hash(key));
-            self.count(key, false);
+            let Some(value) = unknown else {
+                let key = Some(key);
+                self.standing.broken = Some(Broken { key, reason });
+                return;
+            };
+            self.standing
+                .unexplained
+                .get_or_insert(Unexplained { key, value });
         }
+        self.shared.add(hash(key));
+        self.count(key, false);
     }
 
     /// The operations on a key, with their answers. The answers of those that were in progress when
@@ -416,36 +450,48 @@ impl Journal {
     }
 }
 
-/// Whether a value was read that no operation in this history wrote. The key's initial value
-/// doesn't count, so a write of this history must have returned before.
-fn has_foreign_value(window: &[Operation]) -> bool {
+/// A value that was found although these operations didn't write it, and the key didn't begin with it.
+fn unknown_value(window: &[Operation]) -> Option<Bytes> {
     let written = window.iter().filter_map(|operation| match &operation.call {
         Call::Put { value } | Call::Cas { value, .. } => Some(value),
         Call::Delete | Call::Get => None,
     });
     let written: HashSet<&Bytes> = written.collect();
-    let is_write = |operation: &&Operation| {
-        let answer = operation.returned.as_ref().map(|returned| &returned.answer);
-        matches!(
-            answer,
-            Some(Return::Put | Return::Deleted { .. } | Return::Swapped(true))
-        )
-    };
-    let returns = window.iter().filter(is_write);
-    let first_write = returns
-        .filter_map(|operation| operation.returned.as_ref())
-        .map(|returned| returned.at)
-        .min();
-    window.iter().any(|operation| {
-        let answer = operation.returned.as_ref().map(|returned| &returned.answer);
-        let seen = match (&operation.call, answer) {
-            (Call::Get, Some(Return::Value(value))) => value.as_ref(),
-            (Call::Cas { expected, .. }, Some(Return::Swapped(true))) => expected.as_ref(),
-            _ => None,
-        };
-        seen.is_some_and(|value| !written.contains(value))
-            && first_write.is_some_and(|at| at < operation.invoked)
-    })
+    let answered = window
+        .iter()
+        .filter_map(|operation| Some((operation, operation.returned.as_ref()?)));
+    let first_write_at = answered
+        .clone()
+        .filter(|(_, returned)| {
+            matches!(
+                returned.answer,
+                Return::Put | Return::Deleted { .. } | Return::Swapped(true)
+            )
+        })
+        .map(|(_, returned)| returned.at)
+        .min()
+        .unwrap_or(u64::MAX);
+    // When each operation began, and what it found. `None` is an absent key.
+    let found =
+        answered.filter_map(
+            |(operation, returned)| match (&operation.call, &returned.answer) {
+                (Call::Get, Return::Value(value))
+                | (
+                    Call::Cas {
+                        expected: value, ..
+                    },
+                    Return::Swapped(true),
+                ) => Some((operation.invoked, value.as_ref())),
+                _ => None,
+            },
+        );
+    let unwritten = found.filter(|(_, value)| value.is_none_or(|value| !written.contains(value)));
+    let initial = unwritten
+        .clone()
+        .find(|(invoked, _)| *invoked <= first_write_at)
+        .and_then(|(_, value)| value);
+    let mut values = unwritten.filter_map(|(_, value)| value);
+    values.find(|value| Some(*value) != initial).cloned()
 }
 
 fn short_call(call: Call) -> Call {

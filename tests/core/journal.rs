@@ -4,7 +4,7 @@
 use bytes::Bytes;
 use fastrand::Rng;
 use tabraft::check::edn;
-use tabraft::check::journal::{Journal, Revisions, SETTLED_US, hash};
+use tabraft::check::journal::{Journal, Revisions, SETTLED_US, Unexplained, hash};
 use tabraft::check::linear::{Call, Position, Return};
 
 fn value(text: &str) -> Bytes {
@@ -65,18 +65,50 @@ fn keys_that_others_write_are_left_out() {
 }
 
 #[test]
-fn an_unknown_value_was_written_by_another_client() {
+fn a_value_that_was_never_seen_is_unexplained() {
+    let after_a_write = |journal: &mut Journal| put(journal, "k", "a", 10);
+    let after_another_value = |journal: &mut Journal| get(journal, "k", "before", 10);
+    let after_no_value = |journal: &mut Journal| get_nothing(journal, "k", 10);
+    for begin in [after_a_write, after_another_value, after_no_value] {
+        let mut journal = Journal::new(1, 100);
+        put(&mut journal, "other", "a", 0);
+        begin(&mut journal);
+        get(&mut journal, "k", "theirs", 20);
+        get(&mut journal, "k", "theirs", 30);
+        assert!(!is_reported(&mut journal));
+        let unexplained = Unexplained {
+            key: "k".to_owned(),
+            value: value("theirs"),
+        };
+        assert_eq!(journal.standing().unexplained, Some(unexplained));
+        assert_eq!(journal.standing().is_linearizable(), None);
+    }
+}
+
+#[test]
+fn an_announced_write_explains_a_new_value() {
     let mut journal = Journal::new(1, 100);
+    put(&mut journal, "mine", "a", 0);
     put(&mut journal, "k", "a", 10);
     get(&mut journal, "k", "theirs", 20);
-    assert_eq!(judged(&mut journal, 30 + SETTLED_US), (0, 2, None));
+    judged(&mut journal, 30);
+    journal.others_write([hash("k")]);
+    assert_eq!(judged(&mut journal, 30 + SETTLED_US), (1, 2, None));
+    assert_eq!(journal.standing().is_linearizable(), Some(true));
+}
 
-    // The key's initial value doesn't count as another client's, because it was read before the
-    // first write.
+#[test]
+fn nothing_passes_until_something_is_checked() {
     let mut journal = Journal::new(1, 100);
-    get(&mut journal, "k", "before", 0);
-    put(&mut journal, "k", "a", 10);
-    assert_eq!(judged(&mut journal, 15), (2, 0, None));
+    assert_eq!(journal.standing().is_linearizable(), None);
+    journal.others_write([hash("shared")]);
+    put(&mut journal, "shared", "a", 0);
+    assert_eq!(judged(&mut journal, 5), (0, 1, None));
+    assert_eq!(journal.standing().is_linearizable(), None);
+    get(&mut journal, "k", "before", 10);
+    put(&mut journal, "k", "a", 20);
+    assert_eq!(judged(&mut journal, 25), (2, 1, None));
+    assert_eq!(journal.standing().is_linearizable(), Some(true));
 }
 
 fn get_nothing(journal: &mut Journal, key: &str, at: u64) {
@@ -87,6 +119,15 @@ fn get_nothing(journal: &mut Journal, key: &str, at: u64) {
 fn is_reported(journal: &mut Journal) -> bool {
     judged(journal, 100);
     judged(journal, 100 + SETTLED_US).2.is_some()
+}
+
+#[test]
+fn a_lost_overwrite_is_a_violation() {
+    let mut journal = Journal::new(1, 100);
+    get(&mut journal, "k", "old", 1);
+    put(&mut journal, "k", "new", 10);
+    get(&mut journal, "k", "old", 20);
+    assert!(is_reported(&mut journal));
 }
 
 /// A tab has sent a delete and was closed. The delete commits between two reads of the next tab.
@@ -193,6 +234,7 @@ fn forgetting_causes_no_false_contradictions() {
         }
         let (judged, left_out, broken) = judged(&mut journal, u64::MAX / 2);
         assert_eq!(broken, None, "seed {seed}");
+        assert_eq!(journal.standing().unexplained, None, "seed {seed}");
         assert!(
             judged + left_out > 4_000,
             "seed {seed}: {judged} checked, {left_out} left out"

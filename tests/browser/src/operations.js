@@ -33,7 +33,9 @@ const seen = {};
 const work = async (worker) => {
   while (told.running) {
     const id = `${client}.${number++}`;
-    const key = `${below(keys)}/${Math.floor(Date.now() / roundMs)}`;
+    // A tab's own checker leaves out the keys that other tabs write, so each tab also has one for itself.
+    const owner = below(keys + 1) === keys ? client : below(keys);
+    const key = `${owner}/${Math.floor(Date.now() / roundMs)}`;
     const op = ["get", "get", "get", "put", "put", "put", "cas", "cas", "delete"][below(9)];
     const value = op === "put" || op === "cas" ? id : null;
     const expected = op === "cas" && below(4) > 0 ? (seen[key] ?? null) : null;

@@ -192,6 +192,17 @@ fn keys_that_others_wrote_are_left_out() {
 }
 
 #[test]
+fn a_history_without_an_answer_does_not_pass() {
+    let invoked = "{:process 0, :type :invoke, :f :write, :value 1}\n";
+    for end in [":info", ":fail"] {
+        let history = invoked.to_owned() + &invoked.replace(":invoke", end);
+        let (status, said, errors) = check(history.as_bytes());
+        assert_eq!((status, &said[..]), (Some(2), ""), "{end}");
+        assert!(errors.contains("nothing to check"), "{errors}");
+    }
+}
+
+#[test]
 fn a_long_history_is_checked() {
     let mut text = String::new();
     for n in 0..100_000 {

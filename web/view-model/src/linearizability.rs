@@ -9,6 +9,9 @@ pub fn sentence(standing: &Standing) -> String {
     if let Some(broken) = &standing.broken {
         return format!("Not linearizable: {broken}.");
     }
+    if let Some(unexplained) = &standing.unexplained {
+        return format!("Unexplained: {unexplained}.");
+    }
     match (standing.operations, standing.left_out) {
         (0, 0) => "No operations of this tab to check yet.".to_owned(),
         (0, _) => "Linearizability was not checked.".to_owned(),
@@ -16,9 +19,9 @@ pub fn sentence(standing: &Standing) -> String {
     }
 }
 
-/// The same without a number, for the side column. Only a violation is told in full.
+/// The same without a number, for the side column. Only a pass is shortened.
 pub fn verdict(standing: &Standing) -> String {
-    if standing.broken.is_none() && standing.operations > 0 {
+    if standing.is_linearizable() == Some(true) {
         return "All checked replies were linearizable.".to_owned();
     }
     sentence(standing)
@@ -37,7 +40,7 @@ pub fn exclusions(standing: &Standing, has_counter: bool) -> String {
     let mut sentences = Vec::new();
     if standing.left_out > 0 {
         sentences.push(format!(
-            "It left out {}, because others write the same keys, or too many calls overlap.",
+            "It left out {}, because other clients may write the same keys, or too many calls overlap.",
             operations(standing.left_out)
         ));
     }
@@ -54,7 +57,7 @@ fn operations(number: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use tabraft::check::journal::Broken;
+    use tabraft::check::journal::{Broken, Unexplained};
 
     use super::*;
 
@@ -74,11 +77,20 @@ mod tests {
         standing.left_out = 3;
         standing.operations = 0;
         assert_eq!(verdict(&standing), "Linearizability was not checked.");
+        standing.operations = 5;
+        standing.unexplained = Some(Unexplained {
+            key: "x".to_owned(),
+            value: "7".into(),
+        });
+        assert_eq!(
+            verdict(&standing),
+            "Unexplained: key \"x\" had the value \"7\", which no recorded operation wrote. It may come from a tab that was \
+             closed before this one opened."
+        );
         standing.broken = Some(Broken {
             key: Some("x".to_owned()),
             reason: "no order explains it".to_owned(),
         });
-        standing.operations = 5;
         assert_eq!(
             verdict(&standing),
             "Not linearizable: key \"x\": no order explains it."
@@ -96,7 +108,7 @@ mod tests {
         standing.left_out = 3;
         assert_eq!(
             exclusions(&standing, false),
-            "It left out 3 operations, because others write the same keys, or too many calls overlap."
+            "It left out 3 operations, because other clients may write the same keys, or too many calls overlap."
         );
     }
 }

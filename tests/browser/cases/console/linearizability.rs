@@ -9,6 +9,11 @@ use crate::etcd::client::{leave, open};
 
 /// The timeout for a verdict, which waits for reports from other tabs.
 const VERDICT: Duration = Duration::from_secs(20);
+/// Keeps a tab from telling the others which keys it writes.
+const STOP_ANNOUNCING: &str = "const post = BroadcastChannel.prototype.postMessage;
+    BroadcastChannel.prototype.postMessage = function (message) {
+        if (!this.name.endsWith(':writes')) post.call(this, message);
+    }";
 
 async fn verdict(tab: &Tab) -> Result<Value> {
     let check = tab.begin("return tabraft.check()", Value::Null).await?;
@@ -28,6 +33,11 @@ async fn verdict_on_file(tab: &Tab) -> Result<Verdict> {
 pub async fn verdict_of_a_tab(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     tab.until("the('verdict').hidden").await?;
+    let found = verdict(&tab).await?;
+    ensure!(
+        found["linearizable"].is_null() && found["ops"] == 0,
+        "a check of nothing says {found}"
+    );
     let work = r#"
         for (let n = 0; n < 40; n++) {
             const key = `k${n % 4}`;
@@ -130,11 +140,7 @@ pub async fn keys_of_others(case: &Case) -> Result<()> {
     ensure!(found["linearizable"] == json!(true), "{found}");
     late.close().await?;
 
-    let silence = "const post = BroadcastChannel.prototype.postMessage;\
-                   BroadcastChannel.prototype.postMessage = function (message) {\
-                       if (!this.name.endsWith(':writes')) post.call(this, message);\
-                   }";
-    other.execute(silence).await?;
+    other.execute(STOP_ANNOUNCING).await?;
     other.put("mine", "1").await?;
     tab.ensure_value("mine", "1").await?;
     let found = verdict(&tab).await?;
@@ -155,11 +161,39 @@ pub async fn keys_of_others(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// A tab that announces nothing stands in for a cluster that loses a write.
+pub async fn a_lost_overwrite_is_reported(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    let other = case.open("main", "&nodes=1&host=none").await?;
+    other.execute(STOP_ANNOUNCING).await?;
+
+    tab.put("surprise", "mine").await?;
+    other.put("surprise", "never seen").await?;
+    tab.ensure_value("surprise", "never seen").await?;
+    let found = verdict(&tab).await?;
+    let reason = found["reason"].as_str().unwrap_or_default();
+    ensure!(
+        found["linearizable"].is_null() && reason.contains("never seen"),
+        "{found}"
+    );
+    tab.claims("verdict", "Unexplained").await?;
+    tab.says("verdict-summary", "closed before").await?;
+
+    other.put("k", "old").await?;
+    tab.ensure_value("k", "old").await?;
+    tab.put("k", "new").await?;
+    other.put("k", "old").await?;
+    tab.ensure_value("k", "old").await?;
+    let found = verdict(&tab).await?;
+    ensure!(found["linearizable"] == false, "{found}");
+    tab.claims("verdict", "Broken").await.map(drop)
+}
+
 async fn a_missing_key_is_left_out(tab: &Tab) -> Result<()> {
     tab.ensure_absent("k").await?;
     let found = verdict(tab).await?;
     ensure!(
-        found["linearizable"] == true && found["leftOut"] != 0,
+        found["linearizable"] != false && found["leftOut"] != 0,
         "{found}"
     );
     Ok(())
@@ -169,11 +203,7 @@ async fn a_missing_key_is_left_out(tab: &Tab) -> Result<()> {
 pub async fn a_delete_of_an_unknown_tab(case: &Case) -> Result<()> {
     let tab = case.open_healthy(1, "").await?;
     tab.put("k", "1").await?;
-    let silence = "const post = BroadcastChannel.prototype.postMessage;
-        BroadcastChannel.prototype.postMessage = function (message) {
-            if (!this.name.endsWith(':writes')) post.call(this, message);
-        }";
-    tab.execute(silence).await?;
+    tab.execute(STOP_ANNOUNCING).await?;
     let other = case.open("main", "&nodes=1&host=none").await?;
     other.call("delete", json!(["k"])).await?;
     other.close().await?;

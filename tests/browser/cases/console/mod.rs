@@ -19,6 +19,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, foreign_messages::foreign_messages),
     entry!(CHROMIUM, foreign_messages::a_tab_of_another_build_is_named),
     entry!(CHROMIUM, linearizability::keys_of_others),
+    entry!(CHROMIUM, linearizability::a_lost_overwrite_is_reported),
     entry!(CHROMIUM, linearizability::a_delete_of_an_unknown_tab),
     entry!(CHROMIUM, linearizability::a_delete_of_etcdctl),
     entry!(CHROMIUM, scans::scans_of_tabs).quick(),

@@ -62,6 +62,19 @@ struct Client {
     operations: Operations,
 }
 
+impl Client {
+    /// The checker in the client's own tab must have found no violation, and no value that it can't explain.
+    async fn ensure_no_alarm(&self) -> Result<()> {
+        let found = self.tab.call("check", json!([])).await?;
+        let has_checked_nothing = found["linearizable"].is_null() && found["reason"].is_null();
+        ensure_kept!(
+            found["linearizable"] == true || has_checked_nothing,
+            "a tab's checker says {found}"
+        );
+        Ok(())
+    }
+}
+
 struct Run<'a> {
     case: &'a Case,
     rng: Rng,
@@ -97,6 +110,7 @@ pub async fn nemesis(case: &Case) -> Result<()> {
     for client in &run.clients {
         let done = client.operations.stop().await?;
         ensure_kept!(done.wrong.is_empty(), "unexpected errors: {:?}", done.wrong);
+        client.ensure_no_alarm().await?;
     }
     run.operator.agreement(NODES as usize).await?;
     run.report(period, took)
@@ -165,6 +179,7 @@ impl<'a> Run<'a> {
         for client in &self.clients {
             let done = client.operations.done().await?;
             ensure_kept!(done.wrong.is_empty(), "unexpected errors: {:?}", done.wrong);
+            client.ensure_no_alarm().await?;
         }
         Ok(())
     }

@@ -69,6 +69,10 @@ fn judge(text: &str, name: &str, options: &Options) -> Result<u8> {
             "other tabs wrote all its keys too: save their histories as well, and check all in one file"
         );
     }
+    let is_answered = |operation: &Operation| operation.returned.is_some();
+    if !history.operations.iter().any(is_answered) {
+        bail!("no operation has succeeded, so there is nothing to check");
+    }
     let left_out = match history.shared_keys {
         0 => String::new(),
         1 => ", without one key that other tabs wrote too".to_owned(),

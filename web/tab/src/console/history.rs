@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use js_sys::Array;
+use tabraft::check::journal::Standing;
 use tabraft::check::linear::{Call, Operation, Return};
 use wasm_bindgen::JsValue;
 
@@ -19,13 +20,13 @@ pub fn install(api: &Api) {
         let deadline = Deadline::after(args.timeout_ms(0, TIMEOUT_MS)?);
         let standing = me.data.check_all(deadline).await?;
         let mut fields = vec![
-            ("linearizable", standing.broken.is_none().into()),
+            ("linearizable", is_linearizable(&standing)),
             ("ops", number(standing.operations)),
             ("leftOut", number(standing.left_out)),
         ];
-        if let Some(broken) = &standing.broken {
-            fields.push(("reason", broken.to_string().into()));
-        }
+        let broken = standing.broken.as_ref().map(ToString::to_string);
+        let reason = broken.or_else(|| standing.unexplained.as_ref().map(ToString::to_string));
+        fields.extend(reason.map(|reason| ("reason", reason.into())));
         object(&fields)
     });
     api.add("history", |me, _| async move {
@@ -39,6 +40,11 @@ pub fn install(api: &Api) {
     api.add("exportHistory", |me, _| async move {
         file(me.data.export_history().await?.0)
     });
+}
+
+/// `null` if there is no verdict.
+pub fn is_linearizable(standing: &Standing) -> JsValue {
+    standing.is_linearizable().map_or(JsValue::NULL, Into::into)
 }
 
 /// An operation as an object. If it wasn't answered, `returnedMs` is missing.

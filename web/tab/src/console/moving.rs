@@ -4,6 +4,7 @@ use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::arguments::Arguments;
+use super::history::is_linearizable;
 use super::results::{number, object, plain, unmade};
 use super::{Api, Outcome};
 use crate::moving::{Move, Moved, Way};
@@ -67,7 +68,7 @@ fn install_beside(api: &Api) {
         let [tabs, etcd] = sides.map(|side| {
             let figures = plain(&side.figures)?;
             let verdict = [
-                ("linearizable", side.standing.broken.is_none().into()),
+                ("linearizable", is_linearizable(&side.standing)),
                 ("judged", number(side.standing.operations)),
             ];
             for (name, value) in verdict {

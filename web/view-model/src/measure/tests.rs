@@ -106,6 +106,16 @@ fn each_question_has_enough_trials_to_tell_rows_apart() {
 }
 
 #[test]
+fn trials_without_an_acknowledged_write_do_not_pass_the_check_for_loss() {
+    let mut rows = ask(Question::Servers, |_| None);
+    for row in &mut rows {
+        (row.acknowledged, row.checked) = (0, 0);
+    }
+    let summary = super::words::summary(&rows);
+    assert!(summary.contains("No write was acknowledged"), "{summary}");
+}
+
+#[test]
 fn a_run_has_its_question_its_answer_and_its_figure() {
     let rows = ask(Question::Servers, |place| Some([10, 30, 670][place]));
     let group = Group::all(&rows).remove(0);

@@ -344,7 +344,7 @@ pub fn caveats(row: &Row) -> impl Iterator<Item = &'static str> + use<> {
         ),
         (
             matches!(row.failure.fault, Fault::SlowDisk | Fault::HungDisk),
-            "Disk results are specific to tabraft: its leader waits for its own disk, and sends heartbeats meanwhile. etcd's leader sends none, so its followers replace it.",
+            "Disk results are specific to tabraft: its leader keeps sending heartbeats while it waits for its disk. etcd's leader doesn't, so its followers replace it if a flush outlasts the election timeout.",
         ),
     ];
     all.into_iter()
@@ -362,6 +362,9 @@ pub fn summary(rows: &[Row]) -> String {
     let verdict = match rows.iter().find_map(|row| row.missing.first()) {
         _ if trials == 0 => return "No trial was finished.".to_owned(),
         Some(key) => format!("The acknowledged write “{key}” was lost."),
+        None if all == 0 => {
+            "No write was acknowledged, so none could be checked for loss.".to_owned()
+        }
         None if checked < all => format!(
             "Only {} of {} acknowledged writes could be checked for loss.",
             grouped(checked),

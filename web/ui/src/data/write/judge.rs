@@ -19,13 +19,21 @@ pub fn Verdict(
     ledger: RwSignal<Ledger>,
 ) -> impl IntoView {
     let broken = move || verdict.with(|it| it.broken.is_some());
+    let claim = move || {
+        verdict.with(|standing| match standing.is_linearizable() {
+            Some(true) => "Linearizable",
+            Some(false) => "Broken",
+            None if standing.unexplained.is_some() => "Unexplained",
+            None => "Unchecked",
+        })
+    };
     view! {
         <details
             class="judged"
             class:bad=broken
             hidden=move || (shown.is_past() || verdict.with(|it| it.operations + it.left_out == 0)) && !broken()
             data-testid="verdict"
-            data-claims=move || if broken() { "Broken" } else { "Linearizable" }
+            data-claims=claim
         >
             <summary data-testid="verdict-summary">
                 <span aria-live="polite">{move || isolated(&verdict.with(linearizability::verdict))}</span>
