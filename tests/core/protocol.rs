@@ -1,6 +1,7 @@
 //! Builds that disagree about a message must have different version numbers. Otherwise one of them drops the message, and
 //! the other waits for an answer for ever.
 
+mod commands;
 mod shape;
 
 use std::collections::BTreeSet;
@@ -27,7 +28,7 @@ const BUILDS: &[(u32, u32)] = &[(18, 0x011ad504), (19, 0xe194301b), (20, 0x059df
 fn shape<T: DeserializeOwned>() -> BTreeSet<String> {
     // Recorded events travel as a string, which must be valid. Any other string can have that text too.
     let no_points = frame::encode(Kind::Run, &Vec::<Point>::new());
-    shape::shape::<T>(&BASE64_URL_SAFE_NO_PAD.encode(no_points))
+    BTreeSet::from_iter(shape::shape::<T>(&BASE64_URL_SAFE_NO_PAD.encode(no_points)))
 }
 
 /// The checksum of a frame with these shapes. It also covers the version of recordings.

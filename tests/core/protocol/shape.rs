@@ -3,7 +3,7 @@
 //! `serde-reflection` can't do this, because it confuses types with the same name and doesn't support `deserialize_any`.
 
 use std::cell::{Cell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use serde::de::value::{Error, MapDeserializer, SeqDeserializer, StrDeserializer};
 use serde::de::{
@@ -12,7 +12,8 @@ use serde::de::{
 };
 
 /// One line for each value that a `T` can contain, such as `.word.Close.tab: string`. Every string is read as `sample_text`.
-pub fn shape<T: DeserializeOwned>(sample_text: &str) -> BTreeSet<String> {
+/// Fields and variants keep their order, which determines their encoding with postcard.
+pub fn shape<T: DeserializeOwned>(sample_text: &str) -> Vec<String> {
     let search = Search {
         sample_text: sample_text.to_owned(),
         ..Search::default()
@@ -33,7 +34,7 @@ pub fn shape<T: DeserializeOwned>(sample_text: &str) -> BTreeSet<String> {
 #[derive(Default)]
 struct Search {
     sample_text: String,
-    lines: RefCell<BTreeSet<String>>,
+    lines: RefCell<Vec<String>>,
     /// How many variants of the enum at each path are completely known.
     known_variants: RefCell<BTreeMap<String, usize>>,
     /// How many enums with unknown variants the current round has met.
@@ -53,7 +54,10 @@ impl Probe<'_> {
 
     fn note(&self, kind: &str) {
         let line = format!("{}: {kind}", self.path);
-        self.search.lines.borrow_mut().insert(line);
+        let mut lines = self.search.lines.borrow_mut();
+        if !lines.contains(&line) {
+            lines.push(line);
+        }
     }
 }
 
