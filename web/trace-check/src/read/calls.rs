@@ -332,5 +332,5 @@ fn reply_to(call: &Call, reply: &RawValue) -> Result<Reply, &'static str> {
 /// The time with which a line of Maelstrom's log begins: "2026-01-31 12:00:00,500".
 fn date_in(before: &str) -> Option<String> {
     let begin = before.find(|c: char| c.is_ascii_digit())?;
-    Some(before.get(begin..begin + 23)?.replace(',', "."))
+    before.get(begin..begin + 23).map(str::to_owned)
 }

@@ -20,10 +20,10 @@ pub fn time_ms(text: &str) -> Option<f64> {
     (ms.is_finite() && ms >= 0.0).then_some(ms)
 }
 
-/// Reads "2026-01-31T12:00:00.5Z", "2026/01/31 12:00:00.5" or "12:00:00.5". All nodes should use the same time zone, so
-/// it is left out.
+/// Reads "2026-01-31T12:00:00.5Z", "2026/01/31 12:00:00.5" or "12:00:00.5", also with a decimal comma. All nodes
+/// should use the same time zone, so it is left out.
 fn written_ms(text: &str) -> Option<f64> {
-    let text = text.replace('/', "-").replace('T', " ");
+    let text = text.replace('/', "-").replace('T', " ").replace(',', ".");
     let has_date = text.contains(' ');
     let format = if has_date { "%F %T%.f" } else { "%T%.f" };
     let (parts, _) = BrokenDownTime::parse_prefix(format, &text).ok()?;
@@ -52,6 +52,8 @@ mod tests {
             "1712329729602000000",
             "2024-04-05T15:08:49.602Z",
             "2024/04/05 15:08:49.602",
+            "2024-04-05 15:08:49,602",
+            "2024-04-05T15:08:49,602000000+00:00",
             "2024-4-5 15:08:49.602000000 +0000 UTC m=+0.1",
         ] {
             let found = time_ms(text).expect(text);
@@ -59,6 +61,7 @@ mod tests {
         }
         assert_eq!(time_ms("0.25"), Some(250.0));
         assert_eq!(time_ms("00:01:02.5"), Some(62_500.0));
+        assert_eq!(time_ms("00:01:02,5"), Some(62_500.0));
         assert_eq!(time_ms("0:01:02"), Some(62_000.0));
         for text in [
             "",
