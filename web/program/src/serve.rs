@@ -9,8 +9,9 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 use axum::Router;
 use axum::extract::Request;
-use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri, header};
+use axum::http::{HeaderMap, HeaderName, Method, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
+use mime_guess::mime;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tower::ServiceExt;
@@ -207,30 +208,35 @@ pub async fn answer(mut request: Request) -> Response {
         "manual" => return axum::response::Redirect::temporary("manual/").into_response(),
         _ => {}
     }
-    let response = match page::folder() {
+    match page::folder() {
         Some(folder) => from_folder(folder, request).await,
         None => embedded(&request),
-    };
-    with_charset(response)
+    }
 }
 
 async fn from_folder(folder: &Path, request: Request) -> Response {
+    let media_type = media_type(request.uri().path());
     let files = ServeDir::new(folder).append_index_html_on_directories(false);
     let Ok(response) = files.oneshot(request).await;
-    ([(header::CACHE_CONTROL, "no-cache")], response).into_response()
+    let headers = [
+        (header::CACHE_CONTROL, "no-cache"),
+        (header::CONTENT_TYPE, &media_type),
+    ];
+    (headers, response).into_response()
 }
 
-/// All texts of the page are in UTF-8, which a browser doesn't assume when it shows one.
-fn with_charset(mut response: Response) -> Response {
-    if let Some(value) = response.headers_mut().get_mut(header::CONTENT_TYPE)
-        && let Ok(media_type) = value.to_str()
-        && media_type.starts_with("text/")
-        && !media_type.contains("charset")
-        && let Ok(complete) = HeaderValue::try_from(format!("{media_type}; charset=utf-8"))
-    {
-        *value = complete;
+fn media_type(path: &str) -> String {
+    // The registered meaning of this extension is an MPEG transport stream.
+    let is_typescript = path.ends_with(".ts");
+    let guessed = match is_typescript {
+        true => mime::TEXT_PLAIN,
+        false => mime_guess::from_path(path).first_or_octet_stream(),
+    };
+    // All texts of the page are in UTF-8, which a browser doesn't assume when it shows one.
+    match guessed.type_() {
+        mime::TEXT => format!("{guessed}; charset=utf-8"),
+        _ => guessed.to_string(),
     }
-    response
 }
 
 /// Answers with a file that is a part of the executable.
@@ -239,13 +245,13 @@ fn embedded(request: &Request) -> Response {
     let Some(file) = page::file(path) else {
         return (StatusCode::NOT_FOUND, "There is no such file.").into_response();
     };
-    let media_type = mime_guess::from_path(path).first_or_octet_stream();
+    let media_type = media_type(path);
     let caching = match has_hash(path) {
         true => "max-age=31536000, immutable",
         false => "no-cache",
     };
     let headers: [(HeaderName, &str); 7] = [
-        (header::CONTENT_TYPE, media_type.as_ref()),
+        (header::CONTENT_TYPE, &media_type),
         (header::CACHE_CONTROL, caching),
         (header::ETAG, file.tag),
         (header::VARY, "accept-encoding"),
@@ -373,20 +379,19 @@ mod tests {
         let outside = tempfile::tempdir()?;
         let folder = outside.path().join("page");
         std::fs::create_dir_all(folder.join("icons"))?;
-        for name in ["room.json", "page/a.wasm", "page/a.txt"] {
+        for name in ["room.json", "page/a.wasm", "page/a.txt", "page/a.d.ts"] {
             std::fs::write(outside.path().join(name), "")?;
         }
         let runtime = tokio::runtime::Builder::new_current_thread().build()?;
         let get = |path: &str| -> Result<Response> {
             let request = axum::http::Request::get(path).body(Default::default())?;
-            Ok(with_charset(
-                runtime.block_on(from_folder(&folder, request)),
-            ))
+            Ok(runtime.block_on(from_folder(&folder, request)))
         };
         // Browsers compile a module while it is being downloaded only if it has the right type.
         for (path, media_type) in [
             ("/a.wasm", "application/wasm"),
             ("/a.txt", "text/plain; charset=utf-8"),
+            ("/a.d.ts", "text/plain; charset=utf-8"),
         ] {
             assert_eq!(get(path)?.headers()[header::CONTENT_TYPE], media_type);
         }
