@@ -1,12 +1,12 @@
 //! Describes a plan, its progress and what it lacks.
 
 use super::capture::{Capture, GAP_MAX_MS, Remark};
-use crate::results::conditions::describe_settings;
+use crate::results::conditions::{describe_live_settings, describe_settings};
 use crate::settings::{form, labels};
 use crate::text::figures::count;
 use model::experiments::repeat::{Action, Node, Plan, Progress, Verb, Ways};
 use model::experiments::write_rate::WriteRate;
-use model::settings::{Durability, Setting, Settings};
+use model::settings::{Setting, Settings};
 use model::{Change, DiskFault, LinkFault};
 
 const NUMBERS: [&str; 9] = [
@@ -41,10 +41,6 @@ pub fn caveat(plan: &Plan) -> String {
 /// The conditions at the start.
 pub fn start(plan: &Plan) -> String {
     let mut parts = vec![capitalized(&describe_settings(&plan.settings))];
-    parts.extend(plan.settings.archive.then(|| "with an archive".to_owned()));
-    parts.extend(
-        (plan.settings.durability == Durability::Relaxed).then(|| "relaxed durability".to_owned()),
-    );
     parts.push(
         plan.writes
             .map_or("no writes".to_owned(), writes_per_second),
@@ -158,7 +154,10 @@ fn configure(change: &Change, settings: &mut Settings) -> String {
         [setting] if setting.name != "rules" => {
             format!("Set {}", labels::phrase(setting, settings))
         }
-        _ => format!("Change the settings to {}", describe_settings(settings)),
+        _ => format!(
+            "Change the settings to {}",
+            describe_live_settings(settings)
+        ),
     }
 }
 

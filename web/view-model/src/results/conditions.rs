@@ -5,10 +5,19 @@ use super::words::changed_settings;
 use crate::settings::labels;
 use crate::text::figures::grouped;
 use model::Change;
-use model::settings::Settings;
+use model::settings::{Durability, Settings};
 
-/// The closest preset, the election timeout, and what differs from that preset, as one line without a full stop.
+/// All settings that change a cluster's figures, as one line without a full stop.
 pub fn describe_settings(settings: &Settings) -> String {
+    let mut parts = vec![describe_live_settings(settings)];
+    parts.extend(settings.archive.then(|| "with an archive".to_owned()));
+    let is_relaxed = settings.durability == Durability::Relaxed;
+    parts.extend(is_relaxed.then(|| "relaxed durability".to_owned()));
+    parts.join(", ")
+}
+
+/// The settings that can change while a cluster runs: the closest preset, the election timeout, and what differs from that preset.
+pub fn describe_live_settings(settings: &Settings) -> String {
     let preset = settings.closest_behaviour();
     let to_preset = settings.change_to_defaults();
     let usual = settings
@@ -61,6 +70,17 @@ pub fn browser_name(user_agent: &str) -> Option<String> {
         let major = version.split(|it: char| !it.is_ascii_digit()).next()?;
         Some(format!("{name} {major}"))
     })
+}
+
+#[test]
+fn what_a_cluster_was_created_with_is_a_condition() {
+    let changed = |name, value: &str| {
+        let (settings, _) = Settings::from_parameters([(String::from(name), value.to_owned())]);
+        describe_settings(&settings)
+    };
+    assert!(changed("durability", "relaxed").ends_with("ms, relaxed durability"));
+    assert!(changed("archive", "on").ends_with("ms, with an archive"));
+    assert!(describe_settings(&Settings::default()).ends_with("ms"));
 }
 
 #[test]

@@ -5,8 +5,11 @@ use super::canvas::{self, Anchor, Canvas, Colour, FONT_SIZE, text_width};
 use super::layout::LINE;
 use super::marks::{MARK_SIZE, Mark};
 use super::svg;
+use crate::results::ROWS_MAX;
+use crate::results::numbers::dropped_count;
 use crate::results::row::Row;
 use crate::results::words::RowText;
+use crate::text::figures::count;
 use crate::text::time::FormatTime;
 
 const WIDTH: f64 = 1_000.0;
@@ -40,6 +43,13 @@ pub fn svg_file(timeline: &Timeline, rows: &[Row], about: &[String], time: Forma
         canvas.0 += &drawing.svg
     });
     y += drawing.layout.height + 1.5 * LINE;
+    let dropped = dropped_count(rows) as u64;
+    if dropped > 0 {
+        let rows = count(dropped, "older row", "older rows");
+        let note = format!("The list has dropped {rows}, because it keeps at most {ROWS_MAX}.");
+        paragraph(&mut canvas, 0.0, &mut y, canvas::MUTED, &note);
+        y += 9.0;
+    }
     for row in rows.iter().filter(|row| row.at_ms <= timeline.span.to_ms) {
         draw_row(&mut canvas, row, &mut y, time);
     }

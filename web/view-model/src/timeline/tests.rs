@@ -231,3 +231,14 @@ fn text_in_a_saved_picture_stays_text() {
     );
     assert!(!file.contains("<script") && !file.contains('\u{1}'));
 }
+
+#[test]
+fn a_saved_picture_says_that_rows_were_dropped() {
+    let history = failover();
+    let mut rows = rows(&history);
+    let file =
+        |rows: &[Row]| report::svg_file(&Timeline::new(&history, rows, MINUTE), rows, &[], seconds);
+    assert!(!file(&rows).contains("dropped"));
+    rows.iter_mut().for_each(|row| row.number += 10);
+    assert!(file(&rows).contains("dropped 10 older rows"));
+}
