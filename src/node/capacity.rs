@@ -31,6 +31,11 @@ const fn snapshot_data_max(limit: u64) -> u64 {
     limit + limit / 2
 }
 
+/// What pairs count towards [`DATA_BYTES_MAX`], given their number and the bytes of their keys and values.
+pub const fn counted_bytes(pairs: u64, bytes: u64) -> u64 {
+    bytes + PAIR_OVERHEAD_BYTES * pairs
+}
+
 /// Stands in the log for an operation that didn't fit. The state machine refuses its empty key, which no client gets past a node.
 fn placeholder() -> Op {
     Op::Delete { key: String::new() }
@@ -81,7 +86,7 @@ impl Node {
     }
 
     fn stored_bytes(&self) -> u64 {
-        self.store.bytes() + PAIR_OVERHEAD_BYTES * self.store.len() as u64
+        counted_bytes(self.store.len() as u64, self.store.bytes())
     }
 
     /// The room that is left if all entries that are not applied yet add new keys.

@@ -3,12 +3,15 @@
 use std::cmp::Ordering;
 
 use bytes::Bytes;
+use tabraft::node::capacity::counted_bytes;
 
 use crate::{ApiError, Code};
 
 /// The limits of one transaction. By default, etcd accepts 128 operations and 1.5 MiB.
 const TXN_PAIRS: usize = 100;
 const TXN_BYTES: usize = 512 << 10;
+/// More than a log entry needs besides its key and its values.
+const ENTRY_OVERHEAD_BYTES: u64 = 128;
 
 type Pair = (Bytes, Bytes);
 
@@ -62,6 +65,21 @@ pub fn difference(here: &[Pair], there: &[Pair], overwrite: bool) -> Result<Vec<
             }),
         }
     }
+}
+
+/// The most that the tabs' leader counts towards their data limit while it takes these writes, `in_flight` at a time. Until a
+/// write is applied, the leader counts its whole log entry.
+pub fn room_needed(due: &[Due], in_flight: usize) -> u64 {
+    let growth = |one: &Due| match &one.before {
+        Some(before) => one.value.len().saturating_sub(before.len()) as u64,
+        None => counted_bytes(1, (one.key.len() + one.value.len()) as u64),
+    };
+    let entry_bytes = |one: &Due| {
+        let expected = one.before.as_ref().map_or(0, Bytes::len);
+        (one.key.len() + one.value.len() + expected) as u64 + ENTRY_OVERHEAD_BYTES
+    };
+    let largest_entry = due.iter().map(entry_bytes).max().unwrap_or(0);
+    due.iter().map(growth).sum::<u64>() + largest_entry * in_flight.min(due.len()) as u64
 }
 
 pub fn conflict(key: &[u8], why: &str) -> ApiError {
@@ -148,5 +166,18 @@ mod tests {
         assert_eq!(sizes(&vec![due(200 << 10); 5]), [2, 2, 1]);
         // A pair that is too large for any batch gets its own.
         assert_eq!(sizes(&[due(1), due(1 << 20), due(1)]), [1, 1, 1]);
+    }
+
+    #[test]
+    fn a_copy_needs_room_for_its_growth_and_for_its_writes_in_flight() {
+        let due = |before: Option<usize>, after: usize| Due {
+            key: Bytes::from("k"),
+            value: vec![0; after].into(),
+            before: before.map(|length| vec![1; length].into()),
+        };
+        assert_eq!(room_needed(&[], 8), 0);
+        let all = [due(None, 100), due(Some(10), 50), due(Some(900), 20)];
+        assert_eq!(room_needed(&all, 0), 106 + 40);
+        assert_eq!(room_needed(&all, 2), 146 + 2 * (921 + ENTRY_OVERHEAD_BYTES));
     }
 }

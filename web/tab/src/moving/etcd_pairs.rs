@@ -1,6 +1,6 @@
 //! Reads all pairs under a prefix from etcd, at one revision.
 
-use super::{REQUEST_MS, retry};
+use super::{REQUEST_MS, retry, too_much};
 use crate::data::store::Pair;
 use etcd::{Etcd, Keys};
 use gloo_timers::future::TimeoutFuture;
@@ -19,11 +19,11 @@ const COMPACTIONS_MAX: u32 = 5;
 ///
 /// # Errors
 /// etcd's. A member that doesn't answer gets some seconds to come back. `COMPACTED` if revisions
-/// are deleted faster than they can be read.
-pub async fn read(etcd: &Etcd, prefix: &str) -> Result<(Vec<Pair>, u64), ApiError> {
+/// are deleted faster than they can be read. `CLUSTER_FULL` as soon as the keys and values have more than `bytes_max` bytes.
+pub async fn read(etcd: &Etcd, prefix: &str, bytes_max: u64) -> Result<(Vec<Pair>, u64), ApiError> {
     let mut compactions = 0;
     loop {
-        match read_once(etcd, prefix).await {
+        match read_once(etcd, prefix, bytes_max).await {
             Err(error) if error.code == Code::Compacted && compactions < COMPACTIONS_MAX => {
                 compactions += 1;
             }
@@ -40,7 +40,11 @@ pub async fn read(etcd: &Etcd, prefix: &str) -> Result<(Vec<Pair>, u64), ApiErro
     }
 }
 
-async fn read_once(etcd: &Etcd, prefix: &str) -> Result<(Vec<Pair>, u64), ApiError> {
+async fn read_once(
+    etcd: &Etcd,
+    prefix: &str,
+    bytes_max: u64,
+) -> Result<(Vec<Pair>, u64), ApiError> {
     let options = CallOptions {
         timeout_ms: REQUEST_MS,
         ..CallOptions::default()
@@ -48,6 +52,7 @@ async fn read_once(etcd: &Etcd, prefix: &str) -> Result<(Vec<Pair>, u64), ApiErr
     let mut keys = Keys::under(prefix.as_bytes());
     let (mut pairs, mut revision, mut limit) = (Vec::new(), None, PAGE_FIRST);
     let mut page_bytes = PAGE_BYTES;
+    let mut all_bytes = 0;
     loop {
         let read = async || etcd.range(&keys, limit, revision, options).await;
         let page = match read().await {
@@ -66,6 +71,10 @@ async fn read_once(etcd: &Etcd, prefix: &str) -> Result<(Vec<Pair>, u64), ApiErr
         };
         revision = Some(page.revision);
         let bytes: usize = page.pairs.iter().map(|(k, v)| k.len() + v.len()).sum();
+        all_bytes += bytes as u64;
+        if all_bytes > bytes_max {
+            return Err(too_much());
+        }
         let fitting = limit as usize * page_bytes / bytes.max(1);
         limit = u32::try_from(fitting)
             .unwrap_or(PAGE_MAX)

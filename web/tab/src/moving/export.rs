@@ -12,6 +12,7 @@ use etcd::{Etcd, Keys, Txn};
 use model::experiments::difference::{Due, batches, conflict, difference};
 use model::experiments::measure::temporary_keys::is_temporary;
 use model::{ApiError, CallOptions, Code};
+use tabraft::node::capacity::counted_bytes;
 
 /// How many transactions are in flight.
 const IN_FLIGHT: usize = 8;
@@ -26,9 +27,13 @@ impl Moving {
         timeout_ms: f64,
     ) -> Result<Moved, ApiError> {
         self.page.progress.show("Reading the tabs", None).await;
-        let (here, as_of) = self.pairs_of_tabs(&it.prefix, timeout_ms).await?;
+        let TabPairs {
+            pairs: here,
+            index: as_of,
+            ..
+        } = self.pairs_of_tabs(&it.prefix, timeout_ms).await?;
         self.page.progress.show("Comparing with etcd", None).await;
-        let (there, _) = etcd_pairs::read(etcd, &it.prefix).await?;
+        let (there, _) = etcd_pairs::read(etcd, &it.prefix, u64::MAX).await?;
         let due = difference(&here, &there, it.overwrite)?;
         let (of, skipped) = (here.len() as u64, (here.len() - due.len()) as u64);
         let done = Cell::new(skipped);
@@ -49,7 +54,7 @@ impl Moving {
             .progress
             .show("Checking what etcd has", None)
             .await;
-        let (there, _) = etcd_pairs::read(etcd, &it.prefix).await?;
+        let (there, _) = etcd_pairs::read(etcd, &it.prefix, u64::MAX).await?;
         verified(tally(&here), tally(&there))?;
         Ok(Moved {
             tally: tally(&there),
@@ -58,19 +63,31 @@ impl Moving {
         })
     }
 
-    /// All acknowledged pairs except temporary ones, and the index of that state.
+    /// All acknowledged pairs with a prefix, except temporary ones.
     pub(super) async fn pairs_of_tabs(
         &self,
         prefix: &str,
         timeout_ms: f64,
-    ) -> Result<(Vec<Pair>, u64), ApiError> {
+    ) -> Result<TabPairs, ApiError> {
         let deadline = Deadline::after(timeout_ms);
         self.page.ready().await?;
         let state = self.snapshots.state_of_leader(deadline).await?;
         let pairs = state.store.scan(prefix, usize::MAX).into_iter();
         let pairs = pairs.filter(|(key, _)| !is_temporary(key.as_bytes()));
-        Ok((pairs.map(|(k, v)| (k.into(), v)).collect(), state.index))
+        Ok(TabPairs {
+            pairs: pairs.map(|(key, value)| (key.into(), value)).collect(),
+            index: state.index,
+            used_bytes: counted_bytes(state.store.len() as u64, state.store.bytes()),
+        })
     }
+}
+
+pub(super) struct TabPairs {
+    pub pairs: Vec<Pair>,
+    /// The log index at which the cluster had these pairs.
+    pub index: u64,
+    /// How much of the data limit the cluster uses, with all prefixes.
+    pub used_bytes: u64,
 }
 
 /// Writes a batch. If it is too large for this etcd, it is split in half.

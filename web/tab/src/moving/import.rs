@@ -5,12 +5,13 @@ use std::cell::Cell;
 use bytes::Bytes;
 use futures_util::future::try_join_all;
 use tabraft::kv::Op;
+use tabraft::node::capacity::DATA_BYTES_MAX;
 
 use super::Moving;
-use super::{Move, Moved, etcd_pairs, retry, stopped, tally, verified};
+use super::{Move, Moved, etcd_pairs, retry, stopped, tally, too_much, verified};
 use crate::data::store::{Pair, Store};
 use etcd::Etcd;
-use model::experiments::difference::{Due, conflict, difference};
+use model::experiments::difference::{Due, conflict, difference, room_needed};
 use model::{ApiError, CallOptions, Code};
 
 /// The maximum number of writes in flight, and of bytes in their values.
@@ -31,14 +32,19 @@ impl Moving {
         timeout_ms: f64,
     ) -> Result<Moved, ApiError> {
         self.page.progress.show("Reading etcd", None).await;
-        let (there, as_of) = etcd_pairs::read(etcd, &it.prefix).await?;
+        let (there, as_of) = etcd_pairs::read(etcd, &it.prefix, DATA_BYTES_MAX).await?;
         check_limits(&there)?;
         self.page
             .progress
             .show("Comparing with the tabs", None)
             .await;
-        let (here, _) = self.pairs_of_tabs(&it.prefix, timeout_ms).await?;
-        let due = difference(&there, &here, it.overwrite)?;
+        let here = self.pairs_of_tabs(&it.prefix, timeout_ms).await?;
+        let due = difference(&there, &here.pairs, it.overwrite)?;
+        let largest = due.iter().map(|one| one.value.len()).max();
+        let lanes = (BYTES_MAX / largest.unwrap_or(0).max(1)).clamp(1, IN_FLIGHT);
+        if room_needed(&due, lanes) > DATA_BYTES_MAX.saturating_sub(here.used_bytes) {
+            return Err(too_much());
+        }
         let (of, skipped) = (there.len() as u64, (there.len() - due.len()) as u64);
         let done = Cell::new(skipped);
         self.moved_so_far(it, WHAT, skipped, of);
@@ -53,8 +59,6 @@ impl Moving {
             }
             Ok(())
         };
-        let largest = due.iter().map(|one| one.value.len()).max();
-        let lanes = (BYTES_MAX / largest.unwrap_or(0).max(1)).clamp(1, IN_FLIGHT);
         let all = try_join_all((0..lanes).map(|_| lane())).await;
         all.map_err(|error| stopped(error, done.get(), of))?;
         self.moved_so_far(it, WHAT, done.get(), of);
@@ -62,7 +66,7 @@ impl Moving {
             .progress
             .show("Checking what the tabs have", None)
             .await;
-        let (here, _) = self.pairs_of_tabs(&it.prefix, timeout_ms).await?;
+        let here = self.pairs_of_tabs(&it.prefix, timeout_ms).await?.pairs;
         verified(tally(&there), tally(&here))?;
         Ok(Moved {
             tally: tally(&here),

@@ -19,6 +19,7 @@ mod import;
 
 use gloo_timers::future::TimeoutFuture;
 use tabraft::kv::tally::Tally;
+use tabraft::node::capacity::DATA_BYTES_MAX;
 
 use crate::control::snapshots::Snapshots;
 use crate::data::Data;
@@ -100,7 +101,7 @@ impl Moving {
     /// # Errors
     /// Those of connecting. `CONFLICT` before anything was written, or if another client wrote in
     /// the meantime. `MISMATCH`. Whatever stopped it halfway. When copying to tabs, also
-    /// `KEY_NOT_TEXT`, `KEY_TOO_LARGE` and `VALUE_TOO_LARGE` for pairs that tabs can't store,
+    /// `KEY_NOT_TEXT`, `KEY_TOO_LARGE`, `VALUE_TOO_LARGE` and `CLUSTER_FULL` for pairs that tabs can't store,
     /// before anything was written.
     pub async fn copy(&self, way: Way, it: &Move, timeout_ms: f64) -> Result<Moved, ApiError> {
         self.page
@@ -171,6 +172,16 @@ fn may_pass(error: &ApiError) -> bool {
         error.code,
         Code::Timeout | Code::Unreachable | Code::NoLeader | Code::Busy | Code::SessionExpired
     )
+}
+
+/// The error of a copy that would exceed the tabs' data limit.
+fn too_much() -> ApiError {
+    let sentence = format!(
+        "This copy doesn't fit into the tabs' cluster, which holds at most {} MiB. Nothing was written. Copy fewer keys by \
+         choosing a longer prefix, or delete keys from the cluster.",
+        DATA_BYTES_MAX >> 20
+    );
+    ApiError::new(Code::ClusterFull, sentence)
 }
 
 /// Adds the progress to an error that stopped the copy halfway.
