@@ -9,6 +9,9 @@ use crate::members::Member;
 use crate::probe::{Access, Report};
 use crate::twins::Sameness;
 
+/// How many terms' leaders are remembered.
+const WINNERS_MAX: usize = 64;
+
 /// What the page is told.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Event {
@@ -41,6 +44,8 @@ pub struct Cluster {
     /// The newest term that has a leader, and that leader.
     term: u64,
     pub leader: u64,
+    /// The first leader that was reported for each of the newest terms.
+    winners: BTreeMap<u64, u64>,
     /// The newest revision that any response contained.
     pub revision: u64,
     /// Whether etcd refuses to answer until a user signs in.
@@ -97,13 +102,16 @@ impl Cluster {
     pub fn on_report(&mut self, url: &str, report: Result<Report, ApiError>, now: f64) {
         let report = self.check_report(url, report);
         self.update_health(url, &report, now);
-        let Ok(report) = report else { return };
+        let Ok(mut report) = report else { return };
         let mut listed = self.endpoints.iter().filter(|endpoint| endpoint.listed);
         let needs_sign_in = listed.any(|endpoint| endpoint.access == Access::Nothing);
         self.set_needs_sign_in(needs_sign_in);
         self.on_revision(report.revision);
         if report.leader != 0 && report.term >= self.term {
             (self.term, self.leader) = (report.term, report.leader);
+        }
+        if !self.is_leader_of_term(&report) {
+            report.leader = 0;
         }
         let id = report.member;
         match self.members.iter_mut().find(|member| member.id == id) {
@@ -117,6 +125,19 @@ impl Cluster {
                 ..Member::default()
             }),
         }
+    }
+
+    /// Whether a report names the leader of its own term. etcd reports the term of the last applied entry, so a member names a
+    /// new leader with the old term until it has applied that leader's first entry.
+    fn is_leader_of_term(&mut self, report: &Report) -> bool {
+        if report.leader == 0 {
+            return false;
+        }
+        let winner = *self.winners.entry(report.term).or_insert(report.leader);
+        if self.winners.len() > WINNERS_MAX {
+            self.winners.pop_first();
+        }
+        winner == report.leader
     }
 
     fn check_report(

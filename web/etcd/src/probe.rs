@@ -86,6 +86,13 @@ impl Report {
         })
     }
 
+    /// The code for the alarm that it reports, if any. An alarm of one member stops the writes of the whole cluster.
+    pub fn alarm(&self) -> Option<Code> {
+        let alarms = [("CORRUPT", Code::Damaged), ("NOSPACE", Code::StorageFull)];
+        let mut raised = alarms.into_iter();
+        raised.find_map(|(name, code)| self.errors.contains(name).then_some(code))
+    }
+
     /// Whether it follows a leader, as far as this page can tell.
     pub fn has_leader(&self) -> bool {
         self.leader != 0 || self.access != Access::Status

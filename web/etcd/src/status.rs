@@ -90,6 +90,7 @@ impl Cluster {
                 "" => report.errors.clone(),
                 problem => problem.to_owned(),
             },
+            problem_code: report.alarm().filter(|_| member.answers),
             ..NodeStatus::unknown(member.number)
         }
     }
@@ -109,7 +110,8 @@ impl Cluster {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::tests::three;
+    use crate::cluster::tests::{report, three};
+    use crate::probe::Report;
 
     /// The status if each member last reported a leader and a term, and still answers or not.
     fn status(reports: [(u64, u64, bool); 3]) -> Status {
@@ -142,6 +144,36 @@ mod tests {
         assert_eq!(states, [State::Stopped, State::Running, State::Running]);
         assert_eq!(status.nodes[2].role, Role::Leader);
         assert_eq!(status.nodes[1].voters, [1, 2, 3]);
+    }
+
+    /// etcd reports the term of the last applied entry, so it names a new leader before it names that leader's term.
+    #[test]
+    fn each_term_has_one_winner() {
+        let mut cluster = three();
+        let mut winners = std::collections::BTreeSet::new();
+        let reports = [
+            (1, 1, 4),
+            (2, 3, 4),
+            (3, 3, 4),
+            (2, 3, 5),
+            (3, 3, 4),
+            (3, 3, 5),
+        ];
+        for (member, leader, term) in reports {
+            let report = Report {
+                leader,
+                term,
+                ..report(member, 5)
+            };
+            cluster.on_report(&format!("e{member}"), Ok(report), 0.0);
+            cluster.update_members();
+            let status = cluster.status();
+            let leaders = status.nodes.iter().filter(|node| node.role == Role::Leader);
+            winners.extend(leaders.map(|node| (node.term, node.id)));
+            winners.insert((status.term, status.leader));
+        }
+        winners.retain(|(term, _)| *term > 0);
+        assert_eq!(Vec::from_iter(winners), [(4, 1), (5, 3)]);
     }
 
     #[test]

@@ -3,6 +3,7 @@
 pub mod accessibility;
 pub mod client;
 pub mod copying;
+pub mod full;
 pub mod load;
 pub mod lost_answers;
 pub mod versions;
@@ -21,6 +22,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, copying::etcd_export_killed),
     entry!(CHROMIUM, copying::etcd_nothing_half_done),
     entry!(CHROMIUM, copying::etcd_large_values),
+    entry!(CHROMIUM, full::etcd_alarm_is_shown),
+    entry!(CHROMIUM, full::etcd_has_too_much_to_copy),
     entry!(CHROMIUM of BOTH, load::etcd_load),
     entry!(CHROMIUM, load::etcd_requests_take_turns),
     entry!(CHROMIUM of BOTH, lost_answers::etcd_answers_lost),

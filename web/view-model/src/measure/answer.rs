@@ -13,6 +13,8 @@ const ERROR_RATE: f64 = 0.05;
 const SIGNIFICANT: &str = "The difference is statistically significant.";
 const UNCLEAR: &str = "The difference is not statistically significant.";
 const TOO_FEW: &str = "More trials are needed to tell a difference from chance.";
+const HUNG_DISK: &str = "The result for a hung disk holds for servers that flush in the background, as these nodes do. It doesn't \
+    hold for etcd, which replaces such a leader after an election timeout.";
 
 #[derive(Debug, Default)]
 pub struct Answer {
@@ -189,6 +191,7 @@ impl Answer {
                 tied.join(" or ")
             ));
         }
+        self.say(HUNG_DISK.to_owned());
     }
 
     /// One row, beside the most similar one of an earlier comparison.
