@@ -23,7 +23,7 @@ use wasm_bindgen::JsValue;
 use super::error::DiskError;
 use super::idb::{self, Connection};
 use browser::lock;
-use model::protocol::names::{PAGES_LOCK, ROTATION_DATABASE};
+use model::protocol::names::{ROTATED_LOCK, ROTATING_LOCK, ROTATION_DATABASE};
 use model::settings::Durability;
 
 const STORE: &str = "bytes";
@@ -40,19 +40,24 @@ const VALUES_A_TRANSACTION: usize = 8;
 /// Writes slightly more than LevelDB's 4 MiB.
 const TRANSACTIONS: usize = 12;
 
-/// Counts this page among the origin's open pages until it ends. The first page starts a new log file.
+/// Makes Chromium begin a new log file, unless a page that is still open has seen that done. Other browsers return at once.
 ///
 /// # Errors
 /// Lock or storage errors. Existing data is then only as safe as the browser keeps it.
-pub async fn count_page() -> Result<(), RotationError> {
-    let first = lock::acquire(PAGES_LOCK, lock::Mode::IfAvailable).await?;
-    if first.is_some() && is_chromium() {
+pub async fn ensure_new_log() -> Result<(), RotationError> {
+    if !is_chromium() {
+        return Ok(());
+    }
+    // If the page that has this lock fails or closes, the next one tries.
+    let _turn = lock::acquire(ROTATING_LOCK, lock::Mode::Wait).await?;
+    let unheld = lock::acquire(ROTATED_LOCK, lock::Mode::IfAvailable).await?;
+    if unheld.is_some() {
         leave_log_behind().await?;
     }
-    drop(first);
-    let counted = lock::acquire(PAGES_LOCK, lock::Mode::Shared).await?;
+    drop(unheld);
+    let rotated = lock::acquire(ROTATED_LOCK, lock::Mode::Shared).await?;
     // The browser releases the lock when the page ends.
-    std::mem::forget(counted);
+    std::mem::forget(rotated);
     Ok(())
 }
 

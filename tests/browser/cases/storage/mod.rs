@@ -6,6 +6,7 @@ pub mod backups;
 pub mod databases;
 pub mod disk_faults;
 pub mod eviction;
+pub mod log_guard;
 pub mod lost_data;
 pub mod newer_data;
 pub mod power_cuts;
@@ -37,6 +38,9 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, snapshots::far_behind),
     entry!(CHROMIUM, snapshots::configure_live),
     entry!(CHROMIUM, lost_data::torn_browser_log),
+    entry!(CHROMIUM, log_guard::the_guard_precedes_the_first_write).quick(),
+    entry!(CHROMIUM, log_guard::a_failed_guard_is_repeated).waiting(),
+    entry!(CHROMIUM, log_guard::another_tab_finishes_the_guard).waiting(),
     entry!(CHROMIUM of BOTH, lost_data::lost_databases),
     entry!(CHROMIUM of BOTH, lost_data::lost_record),
     entry!(CHROMIUM of BOTH, lost_data::lost_majority).quick(),

@@ -19,6 +19,8 @@ pub enum Cause {
     Relaxed,
     /// The browser had a cluster of this name, and its data is gone.
     LostCluster,
+    /// Chromium still appends to a log file that a crash may have torn.
+    OldLog,
     AllStopped,
     /// The simulation has refused a command or a run.
     Refused,

@@ -171,9 +171,11 @@ pub fn copying_lock(cluster: &str) -> String {
     format!("tabraft:{cluster}:copying")
 }
 
-/// Shared by all open pages of the origin, for any cluster. A page that gets it exclusively is the
-/// first.
-pub const PAGES_LOCK: &str = "tabraft:pages";
+/// Held by the page that makes Chromium begin a new log file, or checks whether that is needed.
+pub const ROTATING_LOCK: &str = "tabraft:rotating";
+
+/// Shared by all pages of the origin that know that Chromium has begun a new log file.
+pub const ROTATED_LOCK: &str = "tabraft:rotated";
 
 /// Shared by all pages that may use databases. A page that holds it exclusively may delete them.
 pub const RESET_LOCK: &str = "tabraft:reset";

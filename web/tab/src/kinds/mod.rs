@@ -8,6 +8,7 @@
 
 pub(crate) mod etcd;
 pub mod facts;
+mod log_guard;
 pub mod room;
 pub mod simulated;
 mod tabs;

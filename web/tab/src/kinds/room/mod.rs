@@ -12,14 +12,13 @@ pub mod teacher;
 
 use std::rc::Rc;
 
-use futures_util::future::ready;
+use futures_util::future::{join, ready};
 use gloo_timers::callback::Interval;
 use gloo_timers::future::TimeoutFuture;
-use wasm_bindgen_futures::spawn_local;
 
 use self::keeper::Keeper;
 use self::server::Server;
-use super::{ClusterKind, KindFuture, tabs};
+use super::{ClusterKind, KindFuture, log_guard, tabs};
 use crate::control::Control;
 use crate::control::backend::Backend;
 use crate::control::peers::Peers;
@@ -91,12 +90,13 @@ impl RoomCluster {
 impl ClusterKind for RoomCluster {
     fn join(&'static self) -> KindFuture<'static, ()> {
         Box::pin(async {
-            let record = record(self.control.peers.page).await?;
-            self.control.join(self.data, record, "")?;
+            // Other devices send writes at any time, so this device's nodes wait for the guard.
+            let page = self.control.peers.page;
+            let (record, ()) = join(record(page), log_guard::wait(page)).await;
+            self.control.join(self.data, record?, "")?;
             self.control.follow_nodes();
             let tab = &self.control.peers.tab;
             Interval::new(LOCKS_EVERY_MS, || tab.send(Event::Poll)).forget();
-            spawn_local(tabs::count_page());
             self.keeper.begin(self.control).await;
             Ok(())
         })

@@ -5,14 +5,11 @@
 mod hosting;
 
 use futures_util::future::{join, ready};
-use gloo_timers::future::TimeoutFuture;
-use wasm_bindgen_futures::spawn_local;
 
-use super::{ClusterKind, KindFuture};
+use super::{ClusterKind, KindFuture, log_guard};
 use crate::control::Control;
 use crate::control::backend::Backend;
 use crate::data::Data;
-use crate::error::warn_if_failed;
 use crate::page::{address, lesson_cluster, lost_cluster, popup, reload, stored_data};
 use crate::state::PageState;
 use crate::state::capabilities::{Capabilities, Words};
@@ -29,10 +26,7 @@ use model::settings::Durability;
 use model::settings::{Hosting, Settings};
 use model::{ApiError, Change, Code};
 use storage::registry::{self, ClusterRecord};
-use storage::rotation;
 
-/// How long after opening the page is counted for the rotation of the browser's log.
-const ROTATION_AFTER_MS: u32 = 300;
 /// How much of this cluster's name the name of a similar one begins with.
 const NAME_KEPT_MAX: usize = 58;
 
@@ -78,8 +72,9 @@ pub fn prepare(settings: &Settings) -> Capabilities {
 impl ClusterKind for TabCluster {
     fn join(&'static self) -> KindFuture<'static, ()> {
         Box::pin(async {
-            let joined = self.join_tabs().await;
-            spawn_local(count_page());
+            // The nodes start meanwhile. No tab sends them a write before it has joined.
+            let guard = log_guard::wait(self.control.peers.page);
+            let (joined, ()) = join(self.join_tabs(), guard).await;
             match joined {
                 Err(error) => Err(explain(storage::quota::explain(error).await)),
                 joined => joined,
@@ -212,16 +207,6 @@ fn follow_record(page: &PageState, record: &ClusterRecord) {
         settings.archive = record.archive.is_some();
         settings.durability = record.durability;
     });
-}
-
-/// Counts this page for the rotation of the browser's log.
-pub async fn count_page() {
-    // Don't delay the first write.
-    TimeoutFuture::new(ROTATION_AFTER_MS).await;
-    let counted = rotation::count_page()
-        .await
-        .map_err(|error| error.to_string().into());
-    warn_if_failed("leave the browser's log behind", counted);
 }
 
 /// Explains why the page has no cluster, and what works instead. If the page is in a frame, that is
