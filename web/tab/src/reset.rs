@@ -8,14 +8,17 @@
 //! because it is frozen, the reset waits for a while and then deletes nothing at all. Pages of an
 //! older build don't know this protocol. Their hosts end when their databases are deleted.
 //!
-//! The resetting tab also holds a second lock. Newly opened pages wait for it, and the other pages
-//! learn from it when the resetting tab has died. That tab doesn't queue for the shared lock but
-//! tries it repeatedly, because Chromium grants nothing to requests that queued behind one that was
-//! withdrawn.
+//! That tab doesn't queue for the shared lock but tries it repeatedly, because Chromium grants
+//! nothing to requests that queued behind one that was withdrawn.
+//!
+//! The resetting tab also holds the resetter's lock. Newly opened pages wait for it, and the other
+//! pages learn from it when the resetting tab has died. A slow page may still hold it after such a
+//! wait, so a reset steals it. A third lock keeps two resets from running at once.
 
 use std::cell::{Cell, OnceCell, RefCell};
+use std::pin::pin;
 
-use futures_util::future::{Either, select};
+use futures_util::future::{pending, select};
 use gloo_timers::future::TimeoutFuture;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen_futures::spawn_local;
@@ -30,7 +33,7 @@ use browser::deadline::Deadline;
 use browser::lock::{self, LockState, Mode};
 use model::api::notice::Cause;
 use model::api::reset::{Deleted, Kept, Stage};
-use model::protocol::names::{RESET_CHANNEL, RESET_LOCK, RESETTER_LOCK};
+use model::protocol::names::{RESET_CHANNEL, RESET_LOCK, RESET_TURN_LOCK, RESETTER_LOCK};
 use model::settings::Hosting;
 use model::{ApiError, Code, Update};
 use storage::idb;
@@ -41,7 +44,7 @@ const LET_GO_MS: f64 = 8_000.0;
 /// How often to try the lock and repeat the message, in milliseconds. A page may have been opened
 /// in the meantime.
 const TRY_EVERY_MS: u32 = 100;
-/// How long a newly opened page waits before it says why, in milliseconds.
+/// How long a newly opened page waits before it looks for the reason, in milliseconds.
 const PATIENCE_MS: u32 = 500;
 /// How long after the lock's release the message about the outcome may arrive, in milliseconds.
 const OUTCOME_MS: u32 = 1_000;
@@ -103,15 +106,22 @@ impl Reset {
         });
         // Without channels or locks there is no cluster. Later steps report that.
         _ = channel.map(|channel| self.channel.set(channel));
-        let waiting = std::pin::pin!(lock::acquire(RESETTER_LOCK, Mode::Shared));
-        let patience = TimeoutFuture::new(PATIENCE_MS);
-        if let Either::Right(((), waiting)) = select(waiting, patience).await {
-            self.page.notices.add(Cause::Reset, WAITING);
-            drop(waiting.await);
-            self.page.notices.remove_cause(Cause::Reset);
-        }
+        let waiting = lock::acquire(RESETTER_LOCK, Mode::Shared);
+        select(pin!(waiting), pin!(self.explain_waiting())).await;
+        self.page.notices.remove_cause(Cause::Reset);
         if let Ok(Some(share)) = lock::acquire(RESET_LOCK, Mode::Shared).await {
             self.share.set(Some(share));
+        }
+    }
+
+    /// Shows a notice once another tab is seen to be resetting. On a busy machine, a free lock can take long too. Never returns.
+    async fn explain_waiting(&self) {
+        loop {
+            TimeoutFuture::new(PATIENCE_MS).await;
+            if is_resetting().await {
+                self.page.notices.add(Cause::Reset, WAITING);
+                return pending().await;
+            }
         }
     }
 
@@ -151,6 +161,8 @@ impl Reset {
                     window::try_close();
                 }
             }
+            // This page was opened during that reset, and has only waited for it.
+            Message::Over(_) | Message::GivenUp(_) if self.stage().is_none() => {}
             Message::Over(deleted) => self.set_stage(Stage::Over(deleted)),
             Message::GivenUp(why) => self.set_stage(Stage::GivenUp(why)),
         }
@@ -178,9 +190,8 @@ impl Reset {
 
     /// Waits for the end of another tab's reset, whatever its outcome.
     async fn await_reset(&self) {
-        let ended = lock::acquire(RESETTER_LOCK, Mode::Shared).await;
+        drop(lock::acquire(RESETTER_LOCK, Mode::Shared).await);
         TimeoutFuture::new(OUTCOME_MS).await;
-        drop(ended);
         if self.stage() == Some(Stage::Begun) {
             self.set_stage(Stage::CutShort);
         }
@@ -210,13 +221,15 @@ impl Reset {
             ));
         }
         let refused = |error: lock::LockError| ApiError::new(Code::NoLocks, error.to_string());
-        let resetter = lock::acquire(RESETTER_LOCK, Mode::IfAvailable).await;
-        let Some(resetter) = resetter.map_err(refused)? else {
+        let turn = lock::acquire(RESET_TURN_LOCK, Mode::IfAvailable).await;
+        let Some(turn) = turn.map_err(refused)? else {
             return Err(ApiError::new(
                 Code::Reset,
                 "Another tab is already deleting everything.",
             ));
         };
+        let resetter = lock::acquire(RESETTER_LOCK, Mode::Steal).await;
+        let resetter = resetter.map_err(refused)?;
         self.end_for_reset();
         let alone = match self.await_others().await {
             Ok(alone) => alone,
@@ -229,7 +242,7 @@ impl Reset {
         let deleted = stored_data::delete_all().await;
         self.send(Message::Over(deleted.clone()));
         self.set_stage(Stage::Over(deleted.clone()));
-        drop((alone, resetter));
+        drop((turn, alone, resetter));
         match deleted.left.is_empty() {
             true => Ok(deleted),
             false => Err(ApiError::new(
@@ -263,6 +276,13 @@ impl Reset {
         let why = format!("{others}, then try again. Nothing was deleted.");
         Err(ApiError::new(Code::TabsSilent, why))
     }
+}
+
+/// Whether a page is resetting everything now.
+async fn is_resetting() -> bool {
+    let is_resetter = |held: &lock::Entry| held.name == RESETTER_LOCK && !held.is_shared();
+    let locks = lock::snapshot().await;
+    locks.is_ok_and(|locks| locks.held.iter().any(is_resetter))
 }
 
 /// The number of pages that may use databases.

@@ -61,6 +61,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, disk_faults::steps_of_a_write),
     entry!(CHROMIUM of BOTH, reset::reset_everything),
     entry!(CHROMIUM, reset::reset_half_done).waiting(),
+    entry!(CHROMIUM of BOTH, reset::a_second_reset_follows_at_once),
+    entry!(CHROMIUM, reset::only_a_real_reset_is_reported),
     entry!(CHROMIUM of ALL, archive::archive_brings_both_nodes_back).quick(),
     entry!(CHROMIUM of ALL, archive::archive_fails).quick(),
     entry!(CHROMIUM, archive::archive_outlives_tabs_and_records),

@@ -1,6 +1,7 @@
 //! *Reset everything* lists what it will delete, then deletes it for all tabs at once, and never reports a
 //! partial reset as complete.
 
+use model::protocol::names::RESETTER_LOCK;
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::storage;
 
@@ -133,12 +134,6 @@ pub async fn reset_half_done(case: &Case) -> Result<()> {
 
     // Close the frozen tab. Now another connection keeps a database open.
     frozen.close().await?;
-    // That tab has kept the first reset's lock for a second, and the browser releases it a moment after the tab closes.
-    let lock = model::protocol::names::RESETTER_LOCK;
-    tab.until(&format!(
-        "!(await navigator.locks.query()).held.some(({{ name }}) => name === '{lock}')"
-    ))
-    .await?;
     let cluster = tab.status().await?.cluster;
     let name = format!("tabraft:{cluster}:2");
     let keep = "await new Promise((ok, fail) => {\
@@ -162,5 +157,76 @@ pub async fn reset_half_done(case: &Case) -> Result<()> {
     let left = storage::databases(&tab).await?;
     ensure!(left.iter().all(|it| *it == name), "{left:?}: {more}");
     tab.execute("window.kept.close()").await?;
+    Ok(())
+}
+
+/// A tab that has taken part in a reset doesn't get in the way of the next one, however slow it is.
+pub async fn a_second_reset_follows_at_once(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    let slow = case.open("main", "&host=none").await?;
+    let never_release = "const request = navigator.locks.request.bind(navigator.locks);
+        navigator.locks.request = (name, options, hold) => request(name, options, (lock) => {
+            if (name !== args) return hold(lock);
+            harness.isHolding = true;
+            return new Promise(() => {});
+        })";
+    slow.run(never_release, json!(RESETTER_LOCK)).await?;
+    let confirmed = json!([{ "confirm": true }]);
+    tab.call("reset", confirmed.clone()).await?;
+    slow.until("harness.isHolding").await?;
+    tab.reload().await?;
+    tab.call("reset", confirmed).await.map(drop)
+}
+
+/// Begins to open the page, after `script` has run in it.
+async fn open_after(case: &Case, script: &str) -> Result<Tab> {
+    let tab = Tab::open_blank(&case.browser).await?;
+    case.keep(&tab);
+    let script = json!({ "source": script });
+    tab.cdp("Page.addScriptToEvaluateOnNewDocument", script)
+        .await?;
+    tab.navigate(&case.url("main", "&nodes=1")).await?;
+    Ok(tab)
+}
+
+/// A new tab says that another one is deleting everything only if that is so. It then opens as usual.
+pub async fn only_a_real_reset_is_reported(case: &Case) -> Result<()> {
+    const IS_REPORTED: &str = "document.querySelector('.notice[data-claims=Reset]')";
+    let hold_back_lock = format!(
+        "{{ const request = navigator.locks.request.bind(navigator.locks);
+            navigator.locks.request = (name, options, hold) => request(name, options, async (lock) => {{
+                if (name === '{RESETTER_LOCK}' && options.mode === 'shared') await new Promise((go) => {{ self.go = go; }});
+                return hold(lock);
+            }}); }}"
+    );
+    let busy = open_after(case, &hold_back_lock).await?;
+    busy.until("self.go").await?;
+    all_along("no reset is reported", Duration::from_secs(2), async || {
+        let look = format!("return Boolean({IS_REPORTED})");
+        ensure!(!busy.query::<bool>(&look).await?, "there is a notice");
+        Ok(())
+    })
+    .await?;
+    busy.execute("self.go()").await?;
+    busy.ready().await?;
+
+    // This reset stops in the middle of its deletions.
+    let reset = "const databases = indexedDB.databases.bind(indexedDB);
+        const gate = new Promise((open) => { harness.go = open; });
+        indexedDB.databases = () => (harness.isDeleting = true) && gate.then(databases);
+        return tabraft.reset({ confirm: true })";
+    let reset = busy.begin(reset, Value::Null).await?;
+    busy.until("harness.isDeleting").await?;
+    let late = open_after(case, "").await?;
+    late.until(IS_REPORTED).await?;
+    let refusal = error_of(late.call("reset", json!([{ "confirm": true }])).await)?;
+    ensure!(refusal.code == "RESET", "{refusal}");
+    busy.execute("harness.go()").await?;
+    reset.outcome(SOON).await?;
+    late.ready().await?;
+    late.put("k", "v").await?;
+    late.until(&format!("!{IS_REPORTED}")).await?;
+    // It has had no part in that reset, so it can start one.
+    late.call("reset", json!([{ "confirm": true }])).await?;
     Ok(())
 }

@@ -180,7 +180,10 @@ pub const ROTATED_LOCK: &str = "tabraft:rotated";
 /// Shared by all pages that may use databases. A page that holds it exclusively may delete them.
 pub const RESET_LOCK: &str = "tabraft:reset";
 
-/// Held by the page that resets everything, from its announcement until the end.
+/// Lets only one page at a time reset everything. Nobody waits for it.
+pub const RESET_TURN_LOCK: &str = "tabraft:reset-turn";
+
+/// Held by the page that resets everything, from its announcement until the end. Other pages wait for it in shared mode.
 pub const RESETTER_LOCK: &str = "tabraft:resetter";
 
 /// The channel on which resets are announced to all pages of the origin, for any cluster.
