@@ -1,20 +1,22 @@
 //! Runs the [plan](model::experiments::repeat) of a link on real nodes.
 //!
-//! Each opening of such a link gets a new, temporary cluster. A second run repairs that cluster, so that the visitor sees both
-//! runs together. If its members or disks are beyond repair, the page loads again, and the run begins in a new cluster.
+//! Each tab that opens such a link gets a new, temporary cluster, and keeps it across reloads. A second run repairs that cluster,
+//! so that the visitor sees both runs together. If its members or disks are beyond repair, the page loads again, and the run
+//! begins in a new cluster.
 
 use std::cell::{Cell, RefCell};
+use std::rc::Rc;
 
 use futures_channel::mpsc;
 use futures_util::StreamExt;
 use futures_util::future::{AbortHandle, abortable, join_all};
+use serde::{Deserialize, Serialize};
 
 use crate::control::Control;
 use crate::control::timer::Timer;
 use crate::error::{browser_error, warn_if_failed};
-use crate::page::{json, lesson_cluster, stored_settings, window};
+use crate::page::{json, lesson_cluster, lost_cluster, stored_settings, window};
 use browser::clock::ticking_ms;
-use browser::web_storage;
 use model::api::notice::Cause;
 use model::cluster::membership::Goal;
 use model::experiments::repeat::cast::Cast;
@@ -22,7 +24,7 @@ use model::experiments::repeat::{Action, Plan, Progress, Step, Verb};
 use model::experiments::write_rate::WriteRate;
 use model::protocol::storage_keys::session;
 use model::settings::Settings;
-use model::settings::address::Address;
+use model::settings::address::{Address, REPEAT};
 use model::{ApiError, Change, Code, FaultyLink, NodeStatus, Place, State, Stored, label};
 
 /// How often a run looks at its clock, in milliseconds.
@@ -31,20 +33,66 @@ const TICK_MS: f64 = 25.0;
 const WAIT_TIMEOUTS: f64 = 10.0;
 const WAIT_LEAST_MS: f64 = 10_000.0;
 
+/// The key of the [`Visit`] in `sessionStorage`.
+const VISIT_KEY: &str = "tabraft.repeated";
+
 pub struct Repeat {
     plan: Plan,
-    /// The settings that the visitor had chosen when the last run began.
-    fixed: RefCell<Change>,
-    /// The settings as this module has left them. What differs from these is the visitor's choice.
-    left: RefCell<Settings>,
+    visit: Rc<RefCell<Visit>>,
     is_requested: Cell<bool>,
-    /// Whether a run has begun. A damaged disk shows only when its node restarts.
-    has_run: Cell<bool>,
     running: Cell<Option<AbortHandle>>,
 }
 
+/// What a tab remembers of a link across reloads.
+#[derive(Serialize, Deserialize)]
+struct Visit {
+    /// The plan as the link has it.
+    steps: String,
+    cluster: String,
+    /// The settings that the visitor had chosen when the last run began.
+    fixed: Change,
+    /// The settings as this module has left them. What differs from these is the visitor's choice.
+    left: Change,
+    /// Whether a run has begun. A damaged disk shows only when its node restarts.
+    has_run: bool,
+}
+
+impl Visit {
+    /// Begins a visit in a cluster that doesn't exist yet.
+    fn begin(steps: &str, plan: &Plan, fixed: Change) -> Self {
+        let visit = Self {
+            steps: steps.to_owned(),
+            cluster: lesson_cluster::new_temporary(),
+            left: Change::to(&plan.with_fixed(&fixed).settings),
+            fixed,
+            has_run: false,
+        };
+        // As the cluster's own settings, they also reach a node that moves to another tab.
+        stored_settings::store(&visit.cluster, None, &visit.left);
+        visit.store();
+        visit
+    }
+
+    /// This tab's earlier visit of the same link, unless its cluster has been deleted.
+    fn load(steps: &str) -> Option<Self> {
+        json::load_for_tab::<Self>(VISIT_KEY)
+            .filter(|visit| visit.steps == steps && lost_cluster::was_here(&visit.cluster))
+    }
+
+    fn store_unless_deleted(&self) {
+        if lost_cluster::was_here(&self.cluster) {
+            self.store();
+        }
+    }
+
+    fn store(&self) {
+        let stored = json::store_for_tab(VISIT_KEY, self);
+        warn_if_failed("remember the link's cluster for a reload", stored);
+    }
+}
+
 impl Repeat {
-    /// If the address has a plan, returns it with the settings of a new cluster. An invalid plan opens no cluster.
+    /// If the address has a plan, returns it with the settings of its cluster. An invalid plan opens no cluster.
     pub(crate) fn open(address: &Address) -> Option<(Settings, Option<Self>)> {
         let plan = match Plan::of_address(address)? {
             Ok(plan) => plan,
@@ -56,24 +104,27 @@ impl Repeat {
                 return Some((refused, None));
             }
         };
-        let requested = take_request();
-        let fixed = requested.clone().unwrap_or_default();
-        let start = plan.with_fixed(&fixed).settings;
+        let steps = address.get(REPEAT)?;
+        let requested = json::take_for_tab::<Change>(session::RUN_AGAIN);
+        let is_requested = requested.is_some();
+        let visit = Visit::load(steps)
+            .filter(|_| !is_requested)
+            .unwrap_or_else(|| Visit::begin(steps, &plan, requested.unwrap_or_default()));
         let settings = Settings {
-            cluster: lesson_cluster::new_temporary(),
-            nodes: start.nodes,
-            archive: start.archive,
-            durability: start.durability,
+            cluster: visit.cluster.clone(),
+            nodes: plan.settings.nodes,
+            archive: plan.settings.archive,
+            durability: plan.settings.durability,
             ..Settings::default()
         };
-        // As the cluster's own settings, they also reach a node that moves to another tab.
-        stored_settings::store(&settings.cluster, None, &Change::to(&start));
+        let visit = Rc::new(RefCell::new(visit));
+        // A tab forgets what it has stored when new nodes replace the old ones, but it stays in its cluster.
+        let kept = visit.clone();
+        window::on_event("pagehide", move |_| kept.borrow().store_unless_deleted());
         let repeat = Self {
             plan,
-            fixed: RefCell::new(fixed),
-            left: RefCell::new(start),
-            is_requested: Cell::new(requested.is_some()),
-            has_run: Cell::default(),
+            visit,
+            is_requested: Cell::new(is_requested),
             running: Cell::default(),
         };
         Some((settings, Some(repeat)))
@@ -81,12 +132,20 @@ impl Repeat {
 
     /// The settings that the visitor has chosen for the next run.
     pub fn fixed(&self, control: &Control) -> Change {
+        let visit = self.visit.borrow();
         // Until the tab has joined the cluster, it doesn't have the plan's settings.
-        let chosen = control.peers.connection().map(|_| {
-            let own = control.peers.page.layers().own();
-            self.left.borrow().less(&Change::to(&own))
+        let chosen = control.peers.connection().and_then(|_| {
+            let left = self.plan.settings.changed(&visit.left).ok()?;
+            Some(left.less(&Change::to(&control.peers.page.layers().own())))
         });
-        self.fixed.borrow().clone().then(chosen.unwrap_or_default())
+        visit.fixed.clone().then(chosen.unwrap_or_default())
+    }
+
+    /// Notes that the present settings are a run's doing, and not the visitor's choice.
+    fn note_settings(&self, control: &Control) {
+        let mut visit = self.visit.borrow_mut();
+        visit.left = Change::to(&control.peers.page.layers().own());
+        visit.store_unless_deleted();
     }
 
     /// Whether the page was loaded again for a run that hasn't begun yet.
@@ -118,7 +177,7 @@ impl Repeat {
             );
             page.notices.add(Cause::Error(error.code), &text);
         }
-        self.left.replace(page.layers().own());
+        self.note_settings(control);
         report(outcome);
     }
 
@@ -141,6 +200,7 @@ impl Repeat {
             }
         };
         let (mut run, plan) = self.prepare(control).await.map_err(failure(None))?;
+        self.note_settings(control);
         report(Progress::Running(0));
         let mut last_ms = 0;
         for (position, step) in plan.steps.iter().enumerate() {
@@ -151,6 +211,7 @@ impl Repeat {
                 run.perform(&step.action, ids).await
             };
             done.await.map_err(failure(Some(position)))?;
+            self.note_settings(control);
             last_ms = step.at_ms;
         }
         // After the last step, a lesson only ends the run early.
@@ -164,7 +225,7 @@ impl Repeat {
         page.ready().await?;
         let fixed = self.fixed(control);
         let plan = self.plan.with_fixed(&fixed);
-        self.fixed.replace(fixed.clone());
+        self.visit.borrow_mut().fixed = fixed.clone();
         let mut run = Run::new(control)?;
         run.tick().await?;
         let repaired = run.repair().await;
@@ -176,7 +237,8 @@ impl Repeat {
                 Action::Nodes(Verb::DamageWal | Verb::DamageSnapshot, _)
             )
         };
-        let is_damaged = self.has_run.replace(true) && plan.steps.iter().any(damages);
+        let has_run = std::mem::replace(&mut self.visit.borrow_mut().has_run, true);
+        let is_damaged = has_run && plan.steps.iter().any(damages);
         let is_usable = repaired.is_ok()
             && !is_damaged
             && members.len() as u64 == plan.settings.nodes
@@ -376,16 +438,6 @@ impl Run {
 
 /// Lets the next page of this tab begin its run at once. A link can't ask for that.
 fn request_run(fixed: &Change) {
-    if let Some(storage) = web_storage::session() {
-        let stored =
-            json::to_string(fixed).and_then(|text| storage.set_item(session::RUN_AGAIN, &text));
-        warn_if_failed("run the experiment again", stored);
-    }
-}
-
-fn take_request() -> Option<Change> {
-    let storage = web_storage::session()?;
-    let text = storage.get_item(session::RUN_AGAIN).ok()??;
-    storage.remove_item(session::RUN_AGAIN).ok()?;
-    json::from_str(&text)
+    let stored = json::store_for_tab(session::RUN_AGAIN, fixed);
+    warn_if_failed("run the experiment again", stored);
 }

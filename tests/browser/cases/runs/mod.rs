@@ -37,6 +37,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, sharing::link_for_others),
     entry!(CHROMIUM of BOTH, repeated::a_link_repeats_an_experiment),
     entry!(CHROMIUM, repeated::a_link_with_anything_else_is_refused),
+    entry!(CHROMIUM, repeated::a_reload_keeps_the_links_cluster),
     entry!(NONE of BOTH, repeated::a_run_stops_and_runs_again),
     entry!(NONE of BOTH, repeated::five_nodes_lose_two_leaders),
     entry!(NONE of BOTH, repeated::a_partition_deposes_the_leader),

@@ -199,6 +199,27 @@ pub async fn a_run_stops_and_runs_again(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// A reload keeps the cluster and its keys, and still tells the visitor's settings from those that a step has changed.
+pub async fn a_reload_keeps_the_links_cluster(case: &Case) -> Result<()> {
+    let tab = open_plan(case, "nodes=1,seconds=1/0:set:tick_ms=70").await?;
+    let first = name(&tab).await?;
+    tab.put("city", "Oslo").await?;
+    run(&tab, "Finished").await?;
+    tab.call("configure", json!([{ "preVote": "off" }])).await?;
+    let chosen = tab.says("repeat-fixed", "without pre-vote").await?;
+    tab.reload().await?;
+    tab.ensure_value("city", "Oslo").await?;
+    tab.says_exactly("repeat-fixed", &chosen).await?;
+
+    // New nodes make the page reload, too.
+    for button in ["clusters", "restart-cluster", "confirm-cluster"] {
+        tab.press(button).await?;
+    }
+    tab.until("(await tabraft.get('city')) === null").await?;
+    ensure!(name(&tab).await? == first, "it is another cluster");
+    Ok(())
+}
+
 /// Such a link opens no cluster at all.
 pub async fn a_link_with_anything_else_is_refused(case: &Case) -> Result<()> {
     let many = format!("#repeat=1/seconds=9{}", "/1:heal".repeat(101));
