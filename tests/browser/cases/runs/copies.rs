@@ -9,6 +9,21 @@ pub async fn open_copy(case: &Case, tab: &Tab) -> Result<Tab> {
     case.opened_tab(&before).await
 }
 
+/// The link to a copy contains the real cluster's disks, so the page asks before it copies or shows that link.
+pub async fn a_link_with_real_data_needs_consent(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    tab.put("secret", "1").await?;
+    tab.call("delete", json!(["secret"])).await?;
+    let copy = open_copy(case, &tab).await?;
+    copy.claims("copy-note", "Succession").await?;
+    copy.press("copy-steps").await?;
+    let question = copy.says("saved-told", "even deleted").await?;
+    ensure!(!question.contains("run="), "{question}");
+    copy.picture("link-with-data").await?;
+    copy.press("told-next").await?;
+    copy.says("saved-told", "run=").await.map(drop)
+}
+
 pub async fn the_real_cluster_keeps_running(case: &Case) -> Result<()> {
     // With long ticks, a busy machine causes no election.
     let tab = case.open_healthy(3, "&tick_ms=200").await?;

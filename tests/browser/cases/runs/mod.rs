@@ -26,6 +26,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, simulated::stop_time).quick(),
     entry!(CHROMIUM of ALL, copies::the_real_cluster_keeps_running),
     entry!(CHROMIUM, copies::a_phone_asks_first),
+    entry!(CHROMIUM, copies::a_link_with_real_data_needs_consent),
     entry!(CHROMIUM, copies::a_large_cluster_is_not_copied),
     entry!(CHROMIUM, copies::a_refused_copy_is_not_starting),
     entry!(CHROMIUM of ALL, copies::a_copy_leads_back),

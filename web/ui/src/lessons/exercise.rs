@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::cluster::controls::Controls;
-use crate::panels::copy_link::{about_link, copy};
+use crate::panels::copy_link::{about_link, copy_or_ask};
 use crate::state::live::{Client, Live};
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::draft::Draft;
@@ -293,7 +293,8 @@ fn QuestionForm(client: Client, controls: Controls) -> impl IntoView {
         }
         action.run_anyway(async move {
             let link = client.cluster().kind.link(None).await?;
-            Ok(copy(address::with_question(&link, &question, &answer)).await)
+            let link = address::with_question(&link, &question, &answer);
+            Ok(copy_or_ask(client, link).await)
         });
     };
     view! {

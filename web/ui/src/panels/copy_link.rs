@@ -1,12 +1,14 @@
 //! The button that copies a link to a cluster like this one.
 
+use std::sync::Arc;
+
 use js_sys::Promise;
 use leptos::prelude::*;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 
 use crate::state::live::Client;
-use crate::widgets::action::{ActionStatus, Said};
+use crate::widgets::action::{ActionStatus, FollowUp, Said};
 use tab::page::address;
 
 #[wasm_bindgen]
@@ -52,6 +54,27 @@ pub async fn copy(link: String) -> Said {
     }
 }
 
+/// Copies a link that leads to this cluster or simulation. If the link contains a real cluster's data, this asks first.
+pub async fn copy_or_ask(client: Client, link: String) -> Said {
+    let moment = client.cluster().time.moment();
+    if !moment.is_some_and(|moment| moment.is_copy) {
+        return copy(link).await;
+    }
+    let question = "Nothing was copied yet. This simulation began as a copy of a real cluster, so anyone with the link can \
+                    read that cluster's keys and values, even deleted ones.";
+    let confirm = FollowUp {
+        label: "Copy the link with that data",
+        run: Arc::new(move |action| {
+            let link = link.clone();
+            action.run_anyway(async move { Ok(copy(link).await) });
+        }),
+    };
+    Said {
+        next: Some(confirm),
+        ..question.to_owned().into()
+    }
+}
+
 #[component]
 pub fn CopyLink(
     client: Client,
@@ -68,8 +91,8 @@ pub fn CopyLink(
         let cluster = client.cluster();
         action.run_anyway(async move {
             let link = cluster.kind.link(experiment.as_deref()).await?;
-            let mut said = copy(link).await;
-            if explains {
+            let mut said = copy_or_ask(client, link).await;
+            if explains && said.link.is_some() {
                 said.sentence = format!("{} {}", about_link(client), said.sentence);
             }
             Ok(said)

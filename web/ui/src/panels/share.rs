@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use leptos::web_sys::{HtmlElement, MouseEvent};
 
-use super::copy_link::{about_link, copy, copy_text, local_note};
+use super::copy_link::{about_link, copy_or_ask, copy_text, local_note};
 use crate::state::live::{Client, Live, Reports};
 use crate::state::navigation::Navigation;
 use crate::state::results::Results;
@@ -193,7 +193,7 @@ pub fn ShareItems(
     });
     let copy_link = move |_| {
         refused.set(None);
-        action.run_anyway(async move { Ok(copy(sharing.link().await?).await) });
+        action.run_anyway(async move { Ok(copy_or_ask(client, sharing.link().await?).await) });
     };
     let copy_table = move |_| {
         let text = sharing.table();

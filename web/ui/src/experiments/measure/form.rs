@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::Measuring;
-use crate::panels::copy_link::copy;
+use crate::panels::copy_link::copy_or_ask;
 use crate::panels::settings::fields::{NumberField, setting_fields};
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
@@ -144,11 +144,8 @@ fn Start(
             ..set_up.get_untracked()
         };
         action.run_anyway(async move {
-            Ok(copy(format!(
-                "{}&measure={set_up}",
-                client.cluster().kind.link(None).await?
-            ))
-            .await)
+            let link = client.cluster().kind.link(None).await?;
+            Ok(copy_or_ask(client, format!("{link}&measure={set_up}")).await)
         });
     };
     let method = move || {
