@@ -419,14 +419,13 @@ impl Tab {
     /// Carries out a call for a node that runs in this tab.
     fn carry_out(&mut self, open: &mut Open, request: Request) -> Progress {
         let (number, node, call) = (open.number, open.node, request.call);
-        let Some((worker, is_pinned)) = self.workers.get(&node).map(|it| (it.id, it.is_pinned))
-        else {
+        let Some(worker) = self.workers.get(&node).map(|worker| worker.id) else {
             return Progress::Done(Err(ApiError::not_running(node)));
         };
         let awaited = match call {
             NodeCall::Start => return Progress::Done(Err(ApiError::already_running(node))),
             NodeCall::Crash => return self.crash(node, request),
-            NodeCall::HandOver if is_pinned => {
+            NodeCall::HandOver if self.is_pinned(node) => {
                 let sentence = format!("Node {node} runs in another tab that was opened for it.");
                 return Progress::Done(Err(ApiError::new(Code::HostedElsewhere, sentence)));
             }

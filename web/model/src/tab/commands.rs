@@ -86,7 +86,7 @@ impl Tab {
             Command::Host(node) => {
                 self.open_start(caller, node, StartStep::spawn(Reason::Page));
             }
-            Command::TakeOver { node, is_pinned } => self.begin_take_over(caller, node, is_pinned),
+            Command::TakeOver(node) => self.begin_take_over(caller, node),
             Command::Stop(node) => self.begin_stop(caller, node),
             Command::Call {
                 node,
@@ -107,9 +107,7 @@ impl Tab {
                 self.open_for(caller, 0, step, DEADLINE_MS);
             }
             Command::Unpin(node) => {
-                self.workers
-                    .entry(node)
-                    .and_modify(|worker| worker.is_pinned = false);
+                self.unpinned.insert(node);
                 self.has_changed = true;
                 self.answer(caller, node, OK);
             }

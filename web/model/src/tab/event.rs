@@ -55,10 +55,9 @@ pub enum Command {
     StartIn(u64, TabId),
     /// Start a node in this tab on the page's own initiative. If the visitor turns out to have stopped it, it stops again.
     Host(u64),
-    /// Start a node here as soon as its lock is free, and ask its host to hand it over. A node that `is_pinned` isn't
-    /// handed over again.
-    TakeOver { node: u64, is_pinned: bool },
-    /// Hand a node over on request, even if it is pinned.
+    /// Start a node here as soon as its lock is free, and ask its host to hand it over.
+    TakeOver(u64),
+    /// Hand a node over on request, although this tab's URL names it. That lasts until the visitor starts the node here again.
     Unpin(u64),
     /// Terminate this tab's worker of a node without counting that as a crash, for example because its start hangs.
     Abandon(u64),

@@ -18,7 +18,7 @@ mod spares;
 mod starts;
 mod workers;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub use self::calls::CALL_TIMEOUT_MS;
 use self::commands::Open;
@@ -90,6 +90,8 @@ pub struct Tab {
     /// This tab's workers by their nodes, except for the spare ones.
     workers: BTreeMap<u64, Worker>,
     spares: Spares,
+    /// The nodes that it hands over on request, although its URL names them.
+    unpinned: BTreeSet<u64>,
     /// The commands that haven't ended, by their numbers.
     open: BTreeMap<u64, Open>,
     /// Whether it must start no more workers.

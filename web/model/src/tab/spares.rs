@@ -72,7 +72,7 @@ impl Tab {
         let workers = self.workers.iter().map(|(node, worker)| revival::Worker {
             node: *node,
             runs: matches!(worker.phase, Phase::Running { .. }),
-            pinned: worker.is_pinned,
+            pinned: self.is_pinned(*node),
         });
         let slots = self.spares.slots.each_ref();
         let context = Context {
@@ -88,13 +88,13 @@ impl Tab {
 
     fn follow_revival(&mut self, output: Output) {
         match output {
-            Output::Start { id, pinned } => self.start_by_itself(id, Reason::Revival, pinned),
+            Output::Start(node) => self.start_by_itself(node, Reason::Revival),
             Output::SetSpareTimer { ms } => self.set_timer(Timer::Spare, ms),
             Output::KeepSpare(slot, nodes) => self.keep_spare(slot, nodes),
             Output::EndSpare(slot) => self.end_spare(slot),
             Output::AdoptSpare(slot, node) => {
                 if let Some(spare) = self.spares.slots[slot].take() {
-                    self.add_worker(node, spare.id, false, false);
+                    self.add_worker(node, spare.id, false);
                     self.await_start(node, Reason::Revival);
                 }
             }

@@ -37,16 +37,23 @@ pub(super) enum Reason {
 #[derive(Clone)]
 pub(super) enum StartStep {
     /// Another tab was asked to start the node, whose last epoch was this one.
-    InOtherTab { tab: TabId, epoch: Option<u64> },
+    InOtherTab {
+        tab: TabId,
+        epoch: Option<u64>,
+    },
     /// Waits for a query, and for a read unless its number is 0. Then it decides whether the visitor can start the node.
-    Check { query: u64, read: u64 },
+    Check {
+        query: u64,
+        read: u64,
+    },
     /// The node has overslept. Waits until its old worker has released its locks.
-    Reopen { is_pinned: bool },
+    Reopen,
     /// The node was handed over after this epoch. Waits until another worker runs it, or none is left that would.
-    NextHost { epoch: Option<u64> },
+    NextHost {
+        epoch: Option<u64>,
+    },
     Spawn {
         reason: Reason,
-        is_pinned: bool,
         waits: bool,
     },
     /// Waits until the worker runs the node.
@@ -54,7 +61,10 @@ pub(super) enum StartStep {
     /// Gives the node a moment before the record is read.
     Settle(WorkerId),
     /// Waits for a read of the record. The worker is the one to stop if the visitor didn't start it.
-    Reconcile { read: u64, undo: Option<WorkerId> },
+    Reconcile {
+        read: u64,
+        undo: Option<WorkerId>,
+    },
 }
 
 impl StartStep {
@@ -62,7 +72,6 @@ impl StartStep {
     pub fn spawn(reason: Reason) -> Self {
         Self::Spawn {
             reason,
-            is_pinned: false,
             waits: false,
         }
     }
@@ -110,7 +119,7 @@ impl Tab {
         }
     }
 
-    pub(super) fn begin_take_over(&mut self, caller: Caller, node: u64, is_pinned: bool) {
+    pub(super) fn begin_take_over(&mut self, caller: Caller, node: u64) {
         if self.placement(node) == Placement::Here {
             return self.answer(caller, node, OK);
         }
@@ -118,14 +127,13 @@ impl Tab {
         self.end_worker(node, Ending::Unknown, None);
         let step = StartStep::Spawn {
             reason: Reason::Visitor,
-            is_pinned,
             waits: true,
         };
         self.open_start(caller, node, step);
     }
 
-    pub(super) fn start_by_itself(&mut self, node: u64, reason: Reason, is_pinned: bool) {
-        match self.spawn(node, is_pinned, false) {
+    pub(super) fn start_by_itself(&mut self, node: u64, reason: Reason) {
+        match self.spawn(node, false) {
             Ok(()) => self.await_start(node, reason),
             Err(error) => self.on_start_ended(node, reason, &Err(error)),
         }
@@ -138,8 +146,8 @@ impl Tab {
             .awaits = awaits;
     }
 
-    pub(super) fn reopen(&mut self, node: u64, is_pinned: bool) {
-        self.open(node, Step::Start(StartStep::Reopen { is_pinned }));
+    pub(super) fn reopen(&mut self, node: u64) {
+        self.open(node, Step::Start(StartStep::Reopen));
     }
 
     /// A hand-over can wait long for a disk or a frozen tab, and the tab that asked for it may have closed meanwhile.
@@ -186,18 +194,18 @@ impl Tab {
                 self.check_start(open)
             }
             StartStep::Check { .. } => Progress::Wait,
-            StartStep::Reopen { is_pinned } => {
+            StartStep::Reopen => {
                 if self.is_changing_hands(node) && !self.has_waited(open, ENDING_MS) {
                     return Progress::Wait;
                 }
-                self.start_again(node, is_pinned)
+                self.start_again(node)
             }
             StartStep::NextHost { epoch } => {
                 // The worker of a tab that is closing can still get the lock. So only a later epoch proves the move.
                 if self.last_epoch(node).map(|(last, _)| last) != epoch {
                     Progress::Done(OK)
                 } else if self.is_free(node) && !self.cluster.awaited.contains(&node) {
-                    self.start_again(node, self.setup.pins(node))
+                    self.start_again(node)
                 } else {
                     Progress::Wait
                 }
@@ -205,11 +213,7 @@ impl Tab {
             StartStep::Spawn { reason, .. } if self.kind == Kind::Simulation => {
                 self.call_simulation(open, Request::start(reason))
             }
-            StartStep::Spawn {
-                reason,
-                is_pinned,
-                waits,
-            } => match self.spawn(node, is_pinned, waits) {
+            StartStep::Spawn { reason, waits } => match self.spawn(node, waits) {
                 Ok(()) => self.await_worker(open, reason),
                 Err(error) => Progress::Done(Err(error)),
             },
@@ -280,12 +284,12 @@ impl Tab {
         }
     }
 
-    fn start_again(&mut self, node: u64, is_pinned: bool) -> Progress {
+    fn start_again(&mut self, node: u64) -> Progress {
         let is_wanted = self.cluster.check_startable(node).is_ok()
             && self.cluster.failure(node).is_none()
             && !self.is_stopped(node);
         if is_wanted && !self.is_closed && self.placement(node) == Placement::Down {
-            self.start_by_itself(node, Reason::Return, is_pinned);
+            self.start_by_itself(node, Reason::Return);
         }
         Progress::Done(OK)
     }
@@ -310,6 +314,7 @@ impl Tab {
             return Progress::Done(reply);
         }
         if reason == Reason::Visitor {
+            self.unpinned.remove(&open.node);
             self.cluster.take_recovered(open.node);
             let (read, undo) = (self.read_record(), None);
             return next(StartStep::Reconcile { read, undo });

@@ -17,8 +17,6 @@ const LAST_MESSAGE_MS: u32 = 2_000;
 pub(super) struct Worker {
     pub id: WorkerId,
     pub phase: Phase,
-    /// Whether this tab was opened for the node. Then it isn't handed over.
-    pub is_pinned: bool,
     /// Whether it queues for the node's lock if another worker has that.
     waits: bool,
     /// Whether it may lack the current links and settings.
@@ -52,12 +50,7 @@ pub(super) struct Shutdown {
 
 impl Tab {
     /// Starts a worker for a node that has none in this tab.
-    pub(super) fn spawn(
-        &mut self,
-        node: u64,
-        is_pinned: bool,
-        waits: bool,
-    ) -> Result<(), ApiError> {
+    pub(super) fn spawn(&mut self, node: u64, waits: bool) -> Result<(), ApiError> {
         if self.is_closed {
             return Err(ApiError::new(Code::Reset, "Everything is being deleted."));
         }
@@ -67,15 +60,14 @@ impl Tab {
         self.assignment(node)?;
         let id = self.next_number();
         self.act(Action::Spawn(id));
-        self.add_worker(node, id, is_pinned, waits);
+        self.add_worker(node, id, waits);
         Ok(())
     }
 
-    pub(super) fn add_worker(&mut self, node: u64, id: WorkerId, is_pinned: bool, waits: bool) {
+    pub(super) fn add_worker(&mut self, node: u64, id: WorkerId, waits: bool) {
         let worker = Worker {
             id,
             phase: Phase::Starting,
-            is_pinned,
             waits,
             // A spare has started with the links and settings that it had got before.
             is_outdated: true,
@@ -143,10 +135,10 @@ impl Tab {
                 self.on_shut_down(node, at_ms);
             }
             FromWorker::Overslept { ms } => {
-                let (is_pinned, epoch) = (worker.is_pinned, self.epoch_of_worker(node));
+                let epoch = self.epoch_of_worker(node);
                 self.end_worker(node, Ending::Unknown, None);
                 self.report(node, Occurrence::Overslept { ms, epoch }, at_ms);
-                self.reopen(node, is_pinned);
+                self.reopen(node);
             }
             // Only a spare sends this.
             FromWorker::Took(_) => {}
@@ -270,14 +262,13 @@ impl Tab {
         let (old, new) = (&self.setup.settings, &setup.settings);
         let is_news = (self.setup.faults(), old.live(), old.conditions())
             != (setup.faults(), new.live(), new.conditions());
-        let has_new_pins = old.host != new.host;
+        if old.host != new.host {
+            self.unpinned.clear();
+        }
         self.cluster.links = setup.links.clone();
         self.setup = setup;
-        for (node, worker) in &mut self.workers {
+        for worker in self.workers.values_mut() {
             worker.is_outdated |= is_news;
-            if has_new_pins {
-                worker.is_pinned = self.setup.pins(*node);
-            }
         }
         for node in self.here().into_iter().filter(|_| is_news) {
             self.call_worker(node, self.setup.update());
@@ -296,6 +287,12 @@ impl Tab {
         if self.has_lost_its_lock(node) {
             self.end_worker(node, Ending::Unknown, None);
         }
+    }
+
+    /// Whether this tab refuses to hand a node over, because its URL names that node.
+    pub(super) fn is_pinned(&self, node: u64) -> bool {
+        matches!(&self.setup.settings.host, Hosting::Nodes(nodes) if nodes.contains(&node))
+            && !self.unpinned.contains(&node)
     }
 
     pub(super) fn has_lost_its_lock(&self, node: u64) -> bool {
@@ -370,11 +367,6 @@ impl Setup {
     /// What nodes must know of the links: their faults and their settings.
     pub fn faults(&self) -> Vec<FaultyLink> {
         FaultyLink::join(self.links.faults(), self.settings.all_links)
-    }
-
-    /// Whether the tab's URL names this node.
-    pub(super) fn pins(&self, node: u64) -> bool {
-        matches!(&self.settings.host, Hosting::Nodes(nodes) if nodes.contains(&node))
     }
 
     pub(super) fn update(&self) -> WorkerCall {

@@ -101,8 +101,7 @@ fn run(seed: u64) -> World {
 fn open_page(world: &mut World, node: u64) {
     if world.random.bool() && world.record.members.contains(&node) {
         let page = world.open(Hosting::Nodes(vec![node]));
-        let is_pinned = true;
-        world.give(page, Command::TakeOver { node, is_pinned });
+        world.give(page, Command::TakeOver(node));
     } else {
         let host = world
             .random
@@ -124,10 +123,7 @@ fn command(world: &mut World, page: PageId, node: u64) {
             Some(tab) => Command::StartIn(node, tab.clone()),
             None => Command::Start(node),
         },
-        9 => Command::TakeOver {
-            node,
-            is_pinned: false,
-        },
+        9 => Command::TakeOver(node),
         10 => call(node, NodeCall::Pause { ms: None }),
         11 => call(node, NodeCall::Pause { ms: Some(2_000.0) }),
         12 => call(node, NodeCall::Resume),

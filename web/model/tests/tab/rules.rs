@@ -80,7 +80,7 @@ impl World {
     pub fn check_command(&mut self, page: PageId, number: u64, command: &Command) {
         let (id, kind) = match *command {
             Command::Start(node) | Command::StartIn(node, _) => (node, Kind::Start),
-            Command::TakeOver { node, .. } => (node, Kind::TakeOver),
+            Command::TakeOver(node) => (node, Kind::TakeOver),
             Command::Stop(node) => (node, Kind::Stop),
             Command::Call { node, call, .. } => match call {
                 NodeCall::Pause { ms: None } => (node, Kind::Pause),

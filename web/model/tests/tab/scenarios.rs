@@ -50,11 +50,6 @@ impl World {
     }
 }
 
-fn take_over(node: u64) -> Command {
-    let is_pinned = false;
-    Command::TakeOver { node, is_pinned }
-}
-
 #[test]
 fn a_late_shutdown_fails_in_either_tab_and_then_lasts() {
     for page in [A, B] {
@@ -85,11 +80,35 @@ fn a_late_shutdown_fails_in_either_tab_and_then_lasts() {
 fn a_move_ends_a_pause_and_the_list_has_the_move() {
     play(Revive::Manual, |world| {
         world.ask(B, call(2, NodeCall::Pause { ms: None })).unwrap();
-        world.ask(B, take_over(2)).unwrap();
+        world.ask(B, Command::TakeOver(2)).unwrap();
         assert_eq!(world.placement(B, 2), Placement::Here);
         assert!(!world.workers[&world.host_of(2).unwrap()].is_paused);
         assert_eq!(world.times_of(A, EventCode::HandedOver).len(), 1);
     });
+}
+
+#[test]
+fn a_tab_keeps_the_node_that_it_was_opened_for_after_a_restart() {
+    for revive in [Revive::Manual, Revive::All] {
+        play(revive, |world| {
+            let own = world.open(Hosting::Nodes(vec![2]));
+            world.ask(own, Command::TakeOver(2)).unwrap();
+            // No other tab restarts it meanwhile.
+            world.freeze(A, 2_000);
+            world.freeze(B, 2_000);
+            world.ask(own, call(2, NodeCall::Crash)).unwrap();
+            if revive == Revive::Manual {
+                world.ask(own, Command::Start(2)).unwrap();
+            }
+            world.run_for(3_000);
+            assert_eq!(world.placement(own, 2), Placement::Here);
+
+            let second = world.open(Hosting::Nodes(vec![2]));
+            world.give(second, Command::TakeOver(2));
+            world.run_for(2_000);
+            assert_eq!(world.placement(second, 2), Placement::AwaitingLock);
+        });
+    }
 }
 
 #[test]
@@ -120,7 +139,7 @@ fn a_crash_does_not_hit_the_next_worker() {
     play(Revive::Manual, |world| {
         // The tab with the waiting worker gets the call only after the node has ended.
         world.hang_disk(2, 60_000);
-        world.give(B, take_over(2));
+        world.give(B, Command::TakeOver(2));
         world.run_for(200);
         world.freeze(B, 300);
         let third = world.open(Hosting::None);
@@ -137,7 +156,7 @@ fn a_crash_of_a_worker_that_the_caller_has_never_heard_hits_one_worker() {
         world.hang_disk(2, 60_000);
         world.freeze(A, 3_000);
         let third = world.open(Hosting::None);
-        world.give(third, take_over(2));
+        world.give(third, Command::TakeOver(2));
         world.run_for(500);
         // The caller's own worker gets the node before the caller learns anything about the first one.
         world.delay(Agent::Page(A), Agent::Page(third), 3_500);
@@ -181,7 +200,7 @@ fn a_stopped_node_that_a_reloaded_tab_takes_back_stops_again() {
 fn a_node_returns_if_the_tab_that_wanted_it_has_closed() {
     play(Revive::Manual, |world| {
         world.hang_disk(2, 30_000);
-        world.give(B, take_over(2));
+        world.give(B, Command::TakeOver(2));
         world.run_for(200);
         world.close(B, true);
         world.settle();
@@ -207,7 +226,7 @@ fn a_tab_that_closes_after_changing_the_record_leaves_no_stale_copy() {
 fn a_waiting_worker_that_fails_does_not_mark_the_running_node() {
     play(Revive::Manual, |world| {
         world.hang_disk(2, 3_000);
-        world.give(B, take_over(2));
+        world.give(B, Command::TakeOver(2));
         world.run_for(200);
         let waiter = *world.workers.iter().find(|(_, it)| it.waits).unwrap().0;
         world.give_up(waiter, FromWorker::Failed(ApiError::new(Code::Panic, "")));

@@ -61,11 +61,8 @@ pub enum Input {
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Output {
-    /// Start a worker for this node. It is `pinned` if this tab must not hand it over.
-    Start {
-        id: u64,
-        pinned: bool,
-    },
+    /// Start a worker for this node.
+    Start(u64),
     /// The node that has failed will be restarted. Tell the user.
     WillRestart(u64),
     /// Pass [`Input::SpareTimer`] after this time.
@@ -198,7 +195,7 @@ impl Revival {
         let is_due = self.is_free(tab, id) && !tab.cluster.is_running(id) && tab.should_revive(id);
         is_due.then(|| {
             self.starting.insert(id, Occurrence::Revived);
-            Output::Start { id, pinned: false }
+            Output::Start(id)
         })
     }
 
@@ -243,8 +240,7 @@ impl Revival {
         }
         for (id, _) in self.restarts(tab).into_iter().filter(is_due) {
             self.starting.insert(id, Occurrence::Restarted);
-            let pinned = tab.was_opened_for(id);
-            outputs.push(Output::Start { id, pinned });
+            outputs.push(Output::Start(id));
         }
         self.failures.retain(|id, backoff| {
             tab.cluster.failure(*id).is_some() || !backoff.has_expired(tab.now_ms)
@@ -384,8 +380,7 @@ impl Context<'_> {
             .any(|nodes| nodes.contains(&id))
     }
 
-    /// The nodes that have run and should keep running. Pinned ones are left out, because the page
-    /// must start them as such.
+    /// The nodes that have run and should keep running. One that is pinned here is left out until it has ended.
     fn spare_nodes(&self, slot: Slot) -> Vec<u64> {
         let known: BTreeSet<u64> = self.cluster.running().chain(self.cluster.dead()).collect();
         let is_open = |id| {

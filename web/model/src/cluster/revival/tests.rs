@@ -13,10 +13,7 @@ struct Host {
     disks: Option<Vec<u64>>,
 }
 
-const START: Output = Output::Start {
-    id: 2,
-    pinned: false,
-};
+const START: Output = Output::Start(2);
 
 impl Host {
     fn new(voters: u64) -> Self {

@@ -21,9 +21,8 @@ impl Nodes {
     }
 
     /// Hosts a node here as soon as its lock is free, and asks its current host to hand it over.
-    pub(crate) async fn take_over(&self, node: u64, is_pinned: bool) -> Result<(), ApiError> {
-        let command = Command::TakeOver { node, is_pinned };
-        self.peers.tab.ask(command).await.map(drop)
+    pub(crate) async fn take_over(&self, id: u64) -> Result<(), ApiError> {
+        self.peers.tab.ask(Command::TakeOver(id)).await.map(drop)
     }
 
     /// The node's card already shows that another tab has it, or that it is still starting.

@@ -226,7 +226,7 @@ impl Windows {
             return Ok(());
         }
         self.release(id);
-        let moving = pin!(self.nodes.take_over(id, self.own() == Some(id)));
+        let moving = pin!(self.nodes.take_over(id));
         match select(moving, pin!(self.await_obstacle(id))).await {
             Either::Left((result, _)) => result,
             Either::Right((_, moving)) if runs_here() => moving.await,

@@ -57,7 +57,7 @@ pub async fn decide(control: &'static Control, record: &ClusterRecord) -> Result
     before.hosted.retain(|id| !ids.contains(id));
     for id in ids {
         if record.members.contains(&id) {
-            take_over(control, id, true);
+            take_over(control, id);
         } else if record.removed.contains(&id) {
             peers.page.notices.add(
                 Cause::Error(Code::Removed),
@@ -117,7 +117,7 @@ async fn host_free_nodes(
     for id in before.hosted.iter().copied().filter(is_in_other_tab) {
         // On a new visit, the other tab may have had them for a long time.
         if !reload::is_new_visit() {
-            take_over(control, id, false);
+            take_over(control, id);
         }
     }
     join_all(ids.iter().map(|id| nodes.try_to_host(*id))).await;
@@ -137,10 +137,10 @@ fn notify_of_healed_links(peers: &Peers) {
     }
 }
 
-fn take_over(control: &'static Control, id: u64, pinned: bool) {
+fn take_over(control: &'static Control, id: u64) {
     let (peers, nodes) = (control.peers, control.nodes);
     spawn_local(async move {
-        if let Err(error) = nodes.take_over(id, pinned).await {
+        if let Err(error) = nodes.take_over(id).await {
             nodes.show_start_error(id, &error);
         } else if peers
             .state()
