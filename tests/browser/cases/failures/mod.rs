@@ -48,6 +48,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, tabs::two_hosts),
     entry!(CHROMIUM, tabs::tab_asleep).waiting(),
     entry!(CHROMIUM, tabs::next_tab_goes_on),
+    entry!(CHROMIUM, tabs::a_node_leaves_its_own_tab),
     entry!(CHROMIUM, tabs::events_list_pauses_and_stops),
     entry!(
         CHROMIUM,

@@ -2,6 +2,7 @@
 
 use std::process::Command;
 
+use crate::failures::repairs::hosts;
 use crate::header::Header;
 use tabraft_browser_tests::prelude::*;
 
@@ -90,6 +91,20 @@ pub async fn next_tab_goes_on(case: &Case) -> Result<()> {
     next.healthy(3).await?;
     next.ensure_value("k", "1").await?;
     Ok(())
+}
+
+/// A node moves on from a tab that was opened for it, whether the visitor asks for that in this tab or in another one.
+pub async fn a_node_leaves_its_own_tab(case: &Case) -> Result<()> {
+    let first = case.open_healthy(3, "").await?;
+    let second = case.open_host("main", "", 2).await?;
+    for asking in [&second, &first] {
+        let before = case.browser.windows().await?;
+        asking.press("open-tab-2").await?;
+        hosts(&case.opened_tab(&before).await?, &[2]).await?;
+        first.healthy(3).await?;
+    }
+    // Otherwise, a reload of that tab would wait for the node.
+    second.until("!location.search.includes('host=')").await
 }
 
 /// Two tabs want to host the same replica at the same time. One runs it. The other one says what it is

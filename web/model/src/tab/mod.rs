@@ -216,6 +216,10 @@ impl Tab {
                 call,
                 timeout_ms,
             } => self.on_call((from, id), node, epoch, call, timeout_ms),
+            // The node's tab may have refused the last request.
+            TabMessage::Release { node, .. } if self.placement(node) == Placement::AwaitingLock => {
+                self.request_hand_over(node);
+            }
             TabMessage::Offer { to, id } if to == self.id => self.on_offer(from, id),
             TabMessage::Accept { tab, id } if tab == self.id => self.on_accepted((from, id)),
             TabMessage::Result { to, id, result } => self.on_result((to, id), result),

@@ -63,7 +63,10 @@ impl Control {
             }
             TabMessage::BringBack { tab } => self.windows.on_bring_back(tab),
             TabMessage::CloseWindows => self.windows.on_close_windows(),
-            TabMessage::Release { tab, node } => self.windows.on_release(&tab, node),
+            TabMessage::Release { ref tab, node } => {
+                self.windows.on_release(tab, node);
+                peers.tab.send(tab::Event::Message(from, message));
+            }
             TabMessage::Replacing => self.on_replacing(),
             TabMessage::Ledger(ledger) => self.counter.on_ledger(ledger),
             TabMessage::Restore(status) => self.archive.on_progress(status),

@@ -1,9 +1,14 @@
 //! Moves a node to a new tab.
 
+use std::pin::pin;
+
+use futures_util::future::{Either, select};
+
 use super::Nodes;
 use crate::page::{address, window};
+use model::protocol::messages::TabMessage;
 use model::protocol::names::TabId;
-use model::tab::{Command, Finding};
+use model::tab::{Command, Finding, Placement};
 use model::{ApiError, Code, Update};
 
 /// How long a newly opened tab may take to take over its node, in milliseconds.
@@ -87,10 +92,13 @@ impl Nodes {
         before: Option<TabId>,
         url: &str,
     ) -> Result<(), ApiError> {
-        if self
-            .await_move(id, before.as_ref(), OPEN_TAB_TIMEOUT_MS)
-            .await?
-        {
+        let moving = pin!(self.await_move(id, before.as_ref(), OPEN_TAB_TIMEOUT_MS));
+        let releasing = pin!(self.release_when_awaited(id, before.as_ref()));
+        let has_moved = match select(moving, releasing).await {
+            Either::Left((has_moved, _)) => has_moved?,
+            Either::Right(((), moving)) => moving.await?,
+        };
+        if has_moved {
             return Ok(());
         }
         self.peers.query_locks().await;
@@ -105,6 +113,25 @@ impl Nodes {
                 OPEN_TAB_TIMEOUT_MS / 1_000
             ),
         ))
+    }
+
+    /// A tab that was opened for a node would keep it. That tab is told to let go only once the new tab waits for the node,
+    /// because the browser may have blocked the new tab.
+    async fn release_when_awaited(&self, node: u64, old_tab: Option<&TabId>) {
+        let peers = self.peers;
+        let is_awaited = || peers.state().awaited.contains(&node);
+        let waiting = peers
+            .page
+            .updates
+            .wait_until(OPEN_TAB_TIMEOUT_MS, is_awaited);
+        if waiting.await
+            && let Some(tab) = old_tab.cloned()
+        {
+            if peers.placement(node) == Placement::Here {
+                self.unpin(node);
+            }
+            peers.send(TabMessage::Release { tab, node });
+        }
     }
 
     /// # Errors

@@ -1,7 +1,7 @@
 //! The nodes that this tab hosts.
 
 use super::Nodes;
-use crate::page::{address, window};
+use crate::page::{address, popup, window};
 use model::api::notice::Cause;
 use model::settings::Hosting;
 use model::tab::{Command, Event};
@@ -55,6 +55,16 @@ impl Nodes {
             };
         });
         self.peers.configure();
+    }
+
+    /// From now on, this tab hands a node over on request. A node's window needs that node in its URL, so it keeps its URL.
+    pub(in crate::control) fn unpin(&self, id: u64) {
+        if popup::is_ours() || address::current().get("view") == Some("node") {
+            return self.peers.tab.tell(Command::Unpin(id));
+        }
+        let mut pinned = self.pinned();
+        pinned.retain(|other| *other != id);
+        self.set_pinned(&pinned);
     }
 
     /// Ends this tab with all its nodes.
