@@ -58,6 +58,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, two_nodes::page_revives_both),
     entry!(CHROMIUM, two_nodes::newcomer_without_storage),
     entry!(CHROMIUM, two_nodes::two_of_three_die),
+    entry!(CHROMIUM, two_nodes::no_spare_takes_a_node_before_its_wipe),
     entry!(CHROMIUM, two_nodes::stopped_is_not_revived).waiting(),
     entry!(CHROMIUM, salvage::commit_lag),
     entry!(CHROMIUM, fencing::same_id_twice).quick(),

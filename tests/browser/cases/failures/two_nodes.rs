@@ -239,6 +239,37 @@ pub async fn two_of_three_die(case: &Case) -> Result<()> {
     load.stop_and_verify(&case.server, &client, 3).await
 }
 
+/// A busy tab passes on late that a node must stay down. Its spare worker still can't take the node before its wipe.
+pub async fn no_spare_takes_a_node_before_its_wipe(case: &Case) -> Result<()> {
+    let first = case.open_healthy(2, "").await?;
+    let freeze_orders = "const { postMessage, terminate } = Worker.prototype;
+        const spares = new Set();
+        Worker.prototype.postMessage = function (message) {
+            if (message.StandBy && spares.has(this)) return;
+            if (message.StandBy?.some((order) => order.assignment.node == 2 && order.read_ahead)) spares.add(this);
+            postMessage.call(this, message);
+        };
+        Worker.prototype.terminate = function () {
+            if (!spares.has(this)) terminate.call(this);
+        };
+        harness.spares = spares";
+    first.execute(freeze_orders).await?;
+    let second = case.open_host("main", "", 2).await?;
+    // New settings give every spare worker new orders.
+    second
+        .call("configure", json!([{ "snapshotEntries": 500 }]))
+        .await?;
+    first.until("harness.spares.size").await?;
+    second.healthy(2).await?;
+    let starts = async || second.events_of("recovered", Some(2)).await;
+    let before = starts().await?;
+    second.call("crash", json!([2, { "wipe": true }])).await?;
+    second.has_event("wiped", Some(2)).await?;
+    let after = starts().await?;
+    ensure!(!before.is_empty() && after == before, "{after:?}");
+    Ok(())
+}
+
 /// A replica that was stopped on purpose stays stopped. One that crashed is revived.
 pub async fn stopped_is_not_revived(case: &Case) -> Result<()> {
     let pair = Pair::open(case).await?;

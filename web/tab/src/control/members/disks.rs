@@ -1,5 +1,10 @@
 //! Creates the disk of a new node, and wipes that of an old one.
 
+use std::cell::Cell;
+
+use futures_channel::oneshot;
+use futures_util::future::try_join;
+
 use super::Members;
 use browser::clock::wall_ms;
 use browser::lock::{self, Mode};
@@ -8,7 +13,7 @@ use model::protocol::messages::TabMessage;
 use model::protocol::names;
 use model::recording::event::Occurrence;
 use model::tab::Finding;
-use model::{ApiError, Code};
+use model::{ApiError, Code, Update};
 use storage::disk;
 use storage::registry::{self, RegistryError};
 
@@ -21,7 +26,7 @@ const CONFIRM: TimeLimit = TimeLimit {
 };
 /// How long a crashed node may keep its lock, in milliseconds.
 const CRASH_MS: u32 = 10_000;
-/// How often to crash a node that other tabs revive before they have heard that it must stay down.
+/// How often to crash a node before its wipe. Each tab that was already waiting for the node gets it first.
 const CRASHES_MAX: usize = 5;
 
 impl Members {
@@ -63,6 +68,9 @@ impl Members {
     }
 
     /// Crashes a node if it runs, and wipes its disk before any tab can restart it.
+    ///
+    /// Spare workers learn late that the node must stay down. So this tab queues for the node's lock before the crash, and they
+    /// can't overtake it.
     pub async fn crash_and_wipe(&self, id: u64) -> Result<(), ApiError> {
         let peers = self.peers;
         peers.connected().await?;
@@ -71,24 +79,49 @@ impl Members {
             .check_offered(peers.backend.has_disk(id), "Wiping a disk")?;
         peers.state().check_listed(id)?;
         self.nodes.set_stopped(id, true).await?;
-        let mut crashes = 0;
-        loop {
+        let (say_queued, queued) = oneshot::channel();
+        let has_lock = Cell::new(false);
+        let wipe = async {
+            let name = names::node_lock(&peers.page.name, id);
+            let held = lock::wait_in_queue(&name, || _ = say_queued.send(())).await;
+            let _held = held.map_err(RegistryError::from)?;
+            has_lock.set(true);
+            peers.page.updates.publish(Update::Status);
+            self.empty_disk(id).await
+        };
+        let crash = async {
+            match queued.await {
+                Ok(()) => self.crash_until(id, &has_lock).await,
+                // The lock was free.
+                Err(_) => Ok(()),
+            }
+        };
+        if let Err(error) = try_join(wipe, crash).await {
+            if !has_lock.get() {
+                self.nodes.set_stopped(id, false).await?;
+            }
+            return Err(error);
+        }
+        self.announce_wipe(id).await
+    }
+
+    /// Crashes a node's workers until this tab has the node's lock. It never fails after that.
+    async fn crash_until(&self, id: u64, has_lock: &Cell<bool>) -> Result<(), ApiError> {
+        let peers = self.peers;
+        for _ in 0..CRASHES_MAX {
             if let Err(error) = self.nodes.crash(id).await
                 && error.code != Code::NotRunning
+                && !has_lock.get()
             {
-                self.nodes.set_stopped(id, false).await?;
                 return Err(error);
             }
-            crashes += 1;
-            // A spare worker may still have had the order to take the node.
-            let is_decided = || peers.state().is_running(id) || peers.tab.get().is_free(id);
-            peers.query_locks().await;
+            let is_decided = || has_lock.get() || peers.state().is_running(id);
             peers.page.updates.wait_until(CRASH_MS, is_decided).await;
-            match self.erase(id).await {
-                Err(error) if error.code == Code::AlreadyRunning && crashes < CRASHES_MAX => {}
-                erased => return erased,
+            if has_lock.get() {
+                return Ok(());
             }
         }
+        Err(still_running(id))
     }
 
     pub(super) async fn erase(&self, id: u64) -> Result<(), ApiError> {
@@ -100,17 +133,27 @@ impl Members {
             .page
             .check_offered(peers.backend.has_disk(id), "Wiping a disk")?;
         peers.state().check_listed(id)?;
-        let is_member = peers.state().members().contains(&id);
         let held = lock::acquire(&names::node_lock(cluster, id), Mode::IfAvailable).await;
         let Some(held) = held.map_err(RegistryError::from)? else {
-            let sentence = format!("Node {id} is running. Stop it before you wipe its disk.");
-            return Err(ApiError::new(Code::AlreadyRunning, sentence));
+            return Err(still_running(id));
         };
-        if let Err(error) = disk::wipe(cluster, id).await {
-            return Err(storage::quota::explain(error.into()).await);
-        }
+        self.empty_disk(id).await?;
         held.release();
-        registry::forget(cluster, id).await?;
+        self.announce_wipe(id).await
+    }
+
+    /// The caller must hold the node's lock.
+    async fn empty_disk(&self, id: u64) -> Result<(), ApiError> {
+        match disk::wipe(&self.peers.page.name, id).await {
+            Ok(()) => Ok(()),
+            Err(error) => Err(storage::quota::explain(error.into()).await),
+        }
+    }
+
+    async fn announce_wipe(&self, id: u64) -> Result<(), ApiError> {
+        let peers = self.peers;
+        let is_member = peers.state().members().contains(&id);
+        registry::forget(&peers.page.name, id).await?;
         let at_ms = wall_ms();
         peers.send(TabMessage::Wiped { node: id, at_ms });
         peers.learn(Finding::Wiped(id, at_ms));
@@ -118,4 +161,9 @@ impl Members {
         peers.report(id, Occurrence::Wiped { is_member });
         Ok(())
     }
+}
+
+fn still_running(id: u64) -> ApiError {
+    let sentence = format!("Node {id} is running. Stop it before you wipe its disk.");
+    ApiError::new(Code::AlreadyRunning, sentence)
 }
