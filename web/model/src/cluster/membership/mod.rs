@@ -221,6 +221,9 @@ impl Change {
                 }
                 self.prepend(vec![Step::RetryConfirm]);
             }
+            (Some(Output::Propose { .. }), Input::Failed(error)) if error.code == Code::Timeout => {
+                self.refusal = Some(self.unanswered_proposal(error));
+            }
             (Some(Output::Propose { .. }), Input::Failed(error)) => self.refusal = Some(error),
             // The node is removed, so there is nothing to continue.
             (Some(Output::Wipe(_)), Input::Failed(error)) => {

@@ -34,6 +34,7 @@ const END: TimeLimit = TimeLimit {
 /// How many entries a learner may lack when it is promoted. Nodes accept more, because other
 /// clients keep writing.
 const LAG_MAX: u64 = 500;
+const NOT_FINISHED: &str = "The change of members was not finished";
 
 #[derive(Clone, Debug)]
 pub(super) enum Step {
@@ -115,7 +116,7 @@ impl Change {
                 let no_quorum = cluster.check_quorum("to agree on anything").err();
                 // After a first confirmation, other steps may have taken the time.
                 let what = match self.report {
-                    Some(_) => "The change of members was not finished",
+                    Some(_) => NOT_FINISHED,
                     None => "No leader confirmed the membership",
                 };
                 let late = || self.late(Code::Timeout, what, "");
@@ -313,6 +314,18 @@ impl Change {
                 "The membership was not changed",
                 " The change may still take effect.",
             ),
+        }
+    }
+
+    /// A proposal's timeout names the time of that one attempt, which may have been the last millisecond. This error has the
+    /// time of the whole change instead, followed by the same likely cause.
+    pub(super) fn unanswered_proposal(&self, timeout: ApiError) -> ApiError {
+        let without_cause = timeout.past.as_deref();
+        let cause = without_cause.and_then(|sentence| timeout.message.strip_prefix(sentence));
+        let rest = format!(" It may still take effect.{}", cause.unwrap_or_default());
+        ApiError {
+            remedy: timeout.remedy,
+            ..self.late(Code::Timeout, NOT_FINISHED, &rest)
         }
     }
 

@@ -1,5 +1,6 @@
 //! Changes the members of simulated clusters of real nodes.
 
+use tabraft::client::{Error, RequestKind};
 use tabraft::sim::network::Weather;
 use tabraft::wire::Ask;
 
@@ -274,4 +275,33 @@ fn the_callers_deadline_ends_a_change_over_slow_links() {
     let began_ms = tab.world.agenda.now();
     assert_eq!(tab.change(ADD, 1_000.0).unwrap_err().code, Code::Timeout);
     assert!(tab.world.agenda.now() - began_ms <= 1_100);
+}
+
+#[test]
+fn a_proposal_without_an_answer_reports_the_time_of_the_whole_change() {
+    let mut tab = Tab::new(1, 3);
+    let mut change = Change::new(ADD, 0.0, TIMEOUT_MS);
+    let (mut now_ms, mut input) = (0.0, Input::Ok);
+    let error = loop {
+        let mut context = Context {
+            now_ms,
+            election_timeout_ms: tab.election_timeout_ms,
+            cluster: &tab.cluster,
+            unfinished: &mut tab.unfinished,
+        };
+        input = match change.handle(&mut context, input) {
+            Output::Done(result) => break result.unwrap_err(),
+            Output::Propose { timeout_ms, .. } => {
+                now_ms += timeout_ms;
+                let timeout = Error::Timeout(RequestKind::Control);
+                Input::Failed(tab.cluster.explain(0.0, timeout, None, timeout_ms))
+            }
+            output => tab.perform(output).unwrap_or_else(Input::Failed),
+        };
+    };
+    assert_eq!(error.code, Code::Timeout);
+    assert_eq!(
+        error.message,
+        "The change of members was not finished within 15 s. It may still take effect. To continue, try again."
+    );
 }
