@@ -3,14 +3,14 @@
 use std::collections::VecDeque;
 
 use super::Results;
-use super::disks::blocking_disks;
+use super::disks::{blocking_disks, fault_at};
 use super::links::LinkChange;
 use super::reported::Report;
 use super::row::{Cause, Down, Effect, Members, Row};
 use crate::history::History;
 use crate::replay::outage::{has_majority, leader_at};
 use model::recording::point::{Detail, Ending, NodeEvent, NodeState, Point, What};
-use model::{Role, State, Status};
+use model::{NodeStatus, Role, State, Status};
 
 impl Results {
     pub(super) fn read_point(
@@ -135,30 +135,49 @@ impl Results {
             && is_usual
             && self.returns_by_itself(row, point, history, reports)
         {
-            let Row {
-                at_ms: left_ms,
-                cause,
-                ..
-            } = &self.rows[row];
-            let was_paused = before(history, *left_ms)
-                .node(node)
-                .is_some_and(|it| it.state == State::Paused);
-            if was_paused
-                && matches!(
-                    cause,
-                    Cause::Down {
-                        how: Down::Moved,
-                        ..
-                    }
-                )
-            {
-                self.add_effect(row, at_ms, Effect::Unpaused(node));
-            }
+            self.add_ended_faults(row, point, history, reports);
             let tab = history.tab_of(node, at_ms);
             return self.add_effect(row, at_ms, Effect::Returned { node, tab });
         }
         let row = self.add(at_ms, Cause::Restarted { node, recovery }, reports);
         self.add_relief(row, &[node], history, reports);
+    }
+
+    /// If the row is about a move, adds the faults that the node has left behind in its old tab.
+    fn add_ended_faults(
+        &mut self,
+        row: usize,
+        start: &Point,
+        history: &History,
+        reports: &VecDeque<Report>,
+    ) {
+        let Point { at_ms, node, .. } = *start;
+        let Row {
+            at_ms: asked_ms,
+            cause: Cause::Down {
+                how: Down::Moved, ..
+            },
+            ..
+        } = self.rows[row]
+        else {
+            return;
+        };
+        let state = before(history, asked_ms).node(node).map(|old| old.state);
+        if state == Some(State::Paused) {
+            self.add_effect(row, at_ms, Effect::Unpaused(node));
+        }
+        // A move waits for a hanging disk, so the visitor may have repaired the disk after asking for the move.
+        let end = history.points.lanes.at(node, at_ms.next_down());
+        let end_ms = end.map_or(asked_ms, |end| end.at_ms);
+        let has_fault = |old: &NodeStatus| {
+            fault_at(old, history, reports, end_ms.next_down())
+                .kind()
+                .is_some()
+        };
+        let status = before(history, end_ms);
+        if status.node(node).is_some_and(has_fault) {
+            self.add_effect(row, at_ms, Effect::DiskFaultEnded(node));
+        }
     }
 
     /// Whether a node's start follows from its end in this row, so that it needs no row of its own.

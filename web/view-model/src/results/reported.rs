@@ -269,6 +269,9 @@ impl Results {
             Reported::Cause(cause) => _ = self.add(at_ms, cause.clone(), reports),
             // This must not change the row of an earlier end.
             Reported::Down(node, _) if !was_running(history, *node, at_ms) => {}
+            // Only the recording has the order of crashes within a millisecond, on which their consequences depend.
+            Reported::Down(node, Down::Ended(Ending::Crashed))
+                if is_crash_recorded(history, *node, at_ms) => {}
             // A worker that another one has replaced says nothing about the node.
             Reported::GaveUp { node, epoch, .. } if epoch_at(*node) != Some(*epoch) => {}
             Reported::Down(node, how) | Reported::GaveUp { node, how, .. } => {
@@ -297,4 +300,10 @@ fn was_running(history: &History, node: u64, at_ms: f64) -> bool {
         Some(Ending::Unknown) => at_ms - known.at_ms < ONE_CAUSE_MS && !known.is_wiped,
         Some(_) => false,
     })
+}
+
+/// Whether the recording says that a node which runs at this moment ends with a crash.
+fn is_crash_recorded(history: &History, node: u64, at_ms: f64) -> bool {
+    let mut later = history.points.lanes.after(node, at_ms);
+    later.find_map(|known| known.ending) == Some(Ending::Crashed)
 }

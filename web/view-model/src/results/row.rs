@@ -223,6 +223,8 @@ pub enum Effect {
     },
     /// The node was paused until it moved.
     Unpaused(u64),
+    /// The node's disk had a fault until the node moved.
+    DiskFaultEnded(u64),
     /// The node has done something that the paper's figure 2 doesn't have.
     Differs(Difference, u64),
     /// A series has ended, at the time that its tab has reported.

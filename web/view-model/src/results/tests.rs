@@ -300,6 +300,43 @@ fn a_move_ends_a_pause() {
 }
 
 #[test]
+fn a_move_ends_a_disk_fault_that_was_not_repaired_first() {
+    let slow = model::DiskFault::delay(900.0);
+    let ended = " Node 3's disk no longer has its fault, because a move restarts a node.";
+    for (last_fault, consequence) in [(slow, ended), (model::DiskFault::default(), "")] {
+        let mut tab = Tab::new();
+        tab.occur(3, Occurrence::Disk(slow));
+        tab.occur(3, Occurrence::HandedOver);
+        tab.occur(3, Occurrence::Disk(last_fault));
+        tab.end(3, Ending::Stopped);
+        tab.restart(3);
+        assert_eq!(
+            tab.rows()[1],
+            format!("Node 3 moved to another tab.{consequence}")
+        );
+    }
+}
+
+#[test]
+fn the_second_of_two_simultaneous_crashes_costs_the_majority() {
+    for order in [[2, 3], [3, 2]] {
+        let mut tab = Tab::new();
+        let at_ms = tab.script.now_ms + 1.0;
+        for node in order {
+            let end = Point::new(at_ms, node, 0, What::Ended(Ending::Crashed));
+            tab.script.history.add_points(vec![end]);
+            tab.send_at(at_ms, Input::Occurred(node, Arc::new(Occurrence::Crashed)));
+            tab.update();
+        }
+        let rows = tab.rows();
+        assert!(
+            rows.len() == 2 && rows[1].contains("That left no majority"),
+            "{order:?}: {rows:?}"
+        );
+    }
+}
+
+#[test]
 fn a_lost_majority_and_its_return_are_told() {
     let mut tab = Tab::new();
     tab.script

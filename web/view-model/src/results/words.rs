@@ -342,6 +342,10 @@ impl RowText {
                 "Node {} is no longer paused, because a move restarts a node.",
                 name(*node)
             )),
+            Effect::DiskFaultEnded(node) => self.say(format!(
+                "Node {}'s disk no longer has its fault, because a move restarts a node.",
+                name(*node)
+            )),
             Effect::Differs(difference, node) => {
                 let is_paper = row
                     .settings
