@@ -145,6 +145,8 @@ impl Client {
             answered_below,
             ..
         } = &mut request.ask
+            // Real writes start at 1. A request with the number 0 only cancels writes, perhaps those of an earlier client.
+            && *seq != 0
         {
             // A deliberate bug. Only tests switch it on, to see that the simulator finds it.
             if planted::is_in_client(ClientBug::NewSequenceForRetry) && request.attempts > 0 {

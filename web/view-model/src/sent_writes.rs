@@ -56,6 +56,34 @@ impl SentWrites {
         self.last_number
     }
 
+    /// The writes whose outcomes are open when the page ends. The calls that still wait end with it.
+    pub fn left_open(&self, now_ms: f64) -> Vec<UnansweredWrite> {
+        let open = self.all.iter().filter(|sent| sent.write.is_open());
+        let ended = |sent: &Sent| UnansweredWrite {
+            at_ms: if sent.is_waiting {
+                now_ms
+            } else {
+                sent.write.at_ms
+            },
+            ..sent.write.clone()
+        };
+        open.map(ended).collect()
+    }
+
+    /// Adds a write that was [left open](Self::left_open) before a reload. Returns its new number.
+    pub fn on_reloaded(&mut self, write: UnansweredWrite) -> u64 {
+        self.last_number += 1;
+        self.all.push(Sent {
+            is_waiting: false,
+            changed_ms: write.at_ms,
+            write: UnansweredWrite {
+                number: self.last_number,
+                ..write
+            },
+        });
+        self.last_number
+    }
+
     /// Call this when the write was answered, or when its call has failed without any effect.
     pub fn forget(&mut self, number: u64) {
         if let Some(place) = self.place(number) {
@@ -209,6 +237,23 @@ mod tests {
         assert_eq!(rows(&writes), [(write, 3.0, "got no answer.", "Discarded")]);
         fail(&mut writes, write, Code::Timeout, 5.0);
         assert_eq!(rows(&writes), [(write, 3.0, "timed out.", "Discarded")]);
+    }
+
+    #[test]
+    fn only_open_writes_outlast_a_reload() {
+        let mut before = SentWrites::default();
+        let [discarded, timed_out, _waiting] = [1.0, 2.0, 3.0].map(|ms| send(&mut before, ms));
+        before.on_outcome(discarded, DISCARDED, 4.0);
+        fail(&mut before, timed_out, Code::Timeout, 7.0);
+        let mut after = SentWrites::default();
+        for write in before.left_open(8.0) {
+            after.on_reloaded(write);
+        }
+        let expected = [
+            (1, 7.0, "timed out.", "Still open"),
+            (2, 8.0, "got no answer.", "Still open"),
+        ];
+        assert_eq!(rows(&after), expected);
     }
 
     #[test]

@@ -8,7 +8,7 @@ use crate::text::node_names::{nodes, with_verb};
 use model::outcome::{Discarded, FOLLOWED_MAX, LogCopy, Missing, Whereabouts, WriteOutcome};
 use model::{ApiError, Code};
 
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub enum RequestKind {
     Put,
     Delete,
@@ -42,7 +42,7 @@ pub struct Heading {
 }
 
 /// A write that the visitor has made, and that got no answer.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct UnansweredWrite {
     /// Unique in this tab. Later writes have higher numbers.
     pub number: u64,
@@ -55,6 +55,7 @@ pub struct UnansweredWrite {
     pub kind: RequestKind,
     pub has_timed_out: bool,
     /// `None` until the nodes have been asked.
+    #[serde(skip)]
     pub outcome: Option<WriteOutcome>,
 }
 

@@ -117,6 +117,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, navigation::scripts_highlight_their_controls).quick(),
     entry!(CHROMIUM of ALL, write_outcomes::a_replaced_write_is_discarded).quick(),
     entry!(CHROMIUM, write_outcomes::a_late_delete_is_committed),
+    entry!(CHROMIUM of ALL, write_outcomes::open_writes_outlast_a_reload),
     entry!(
         CHROMIUM,
         write_outcomes::an_open_call_defers_the_cancellation

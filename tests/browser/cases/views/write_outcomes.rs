@@ -77,6 +77,38 @@ pub async fn a_late_delete_is_committed(case: &Case) -> Result<()> {
     tab.ensure_absent("city").await
 }
 
+/// After a reload, the list still follows the open writes. One is in the leader's log and is committed. The other one reached no
+/// log, so the new page has to cancel it in the name of the old one.
+pub async fn open_writes_outlast_a_reload(case: &Case) -> Result<()> {
+    let nodes = case.open_healthy(3, "&check_quorum=off").await?;
+    let tab = case.open("main", "&host=none").await?;
+    let leader = tab.healthy(3).await?;
+    tab.put("city", "Bern").await?;
+    let index = tab.agreement(3).await?.applied + 1;
+    let followers = Vec::from_iter((1..=3).filter(|id| *id != leader));
+    tab.call_each("pause", followers.clone()).await?;
+    tab.fill("key", "city").await?;
+    tab.fill("value", "Oslo").await?;
+    tab.press("put").await?;
+    write_rows(&tab, &["Open(Held"]).await?;
+    tab.execute("BroadcastChannel.prototype.postMessage = () => {}")
+        .await?;
+    tab.fill("value", "Rome").await?;
+    tab.press("put").await?;
+    tab.says("result", "city = Rome").await?;
+
+    tab.reload().await?;
+    write_rows(&tab, &["Open(NotFound", "Open(Held"]).await?;
+    tab.picture("writes-after-reload").await?;
+    // These rows last through a second reload, too.
+    tab.reload().await?;
+    nodes.call_each("resume", followers).await?;
+    let committed = format!("Committed {{ index: {index},");
+    let rows = write_rows(&tab, &["Discarded(GivenUp", &committed]).await?;
+    ensure!(rows[1].contains("city = Oslo"), "{rows:?}");
+    tab.ensure_value("city", "Oslo").await
+}
+
 /// A node's view follows its writes too, also after the next one.
 pub async fn a_nodes_view_follows_its_write(case: &Case) -> Result<()> {
     let page = case.open_healthy(3, "&check_quorum=off").await?;

@@ -5,6 +5,8 @@
 
 use std::collections::BTreeMap;
 
+use serde::{Deserialize, Serialize};
+
 use super::search::{Finding, Position, Search};
 use super::{Discarded, LogCopy, Missing, Whereabouts, WriteId, WriteOutcome};
 use crate::{State, Status};
@@ -12,6 +14,8 @@ use crate::{State, Status};
 /// How often a write is given up at most. Each attempt is a call that the client retries until its timeout.
 const GIVE_UPS_MAX: u8 = 5;
 
+/// A tab can store one that hasn't asked any node yet, and use it after a reload.
+#[derive(Clone, Serialize, Deserialize)]
 pub struct Follower {
     write: WriteId,
     /// The members when the write was sent. Nodes that a restore creates later have another log, in which the same session id
@@ -22,7 +26,9 @@ pub struct Follower {
     /// The committed log doesn't contain the write up to this entry. The term is 0 if it isn't known.
     checked: Position,
     /// The last copy that each node has reported. The node may have replaced it since.
+    #[serde(skip)]
     copies: BTreeMap<u64, Position>,
+    #[serde(skip)]
     give_ups: u8,
 }
 

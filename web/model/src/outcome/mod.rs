@@ -54,13 +54,13 @@ impl WriteId {
     }
 
     /// The request that tells the nodes that the client no longer waits for this write. It changes no data. It carries the
-    /// write's key only so that the logs can show what it is about.
-    pub fn give_up(self, key: &str) -> Ask {
+    /// write's key only so that the logs can show what it is about. All calls of the session below `answered_below` must have
+    /// ended.
+    pub fn give_up(self, key: &str, answered_below: u64) -> Ask {
         Ask::Write {
             session: self.session,
             seq: GIVE_UP_SEQ,
-            // The client fills this in when it sends the request.
-            answered_below: 0,
+            answered_below,
             op: Op::Put {
                 key: key.to_owned(),
                 value: Default::default(),

@@ -5,15 +5,21 @@ use std::rc::Rc;
 
 use futures_util::future::join_all;
 use gloo_timers::future::TimeoutFuture;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use tabraft::client::{Operation, Target};
+use tabraft::wire::Ask;
 use wasm_bindgen_futures::spawn_local;
 
 use super::nodes::Nodes;
 use super::peers::Peers;
+use crate::error::warn_if_failed;
+use crate::page::json;
 use model::outcome::follower::Follower;
 use model::outcome::search::{Finding, Search};
 use model::outcome::{Missing, WriteId, WriteOutcome};
 use model::protocol::messages::{CommandResult, NodeCommand};
+use model::protocol::storage_keys::of_cluster;
 use model::{State, Status};
 
 /// The pause between two rounds of questions, in milliseconds. Most writes are answered before the first round.
@@ -32,35 +38,114 @@ pub struct Outcomes {
 pub(super) struct Followed {
     ticket: u64,
     key: String,
-    /// The status before the write was sent.
-    before: Status,
-    on_outcome: Box<dyn Fn(Option<WriteOutcome>)>,
+    origin: Origin,
+    on_outcome: OnOutcome,
     /// Raising this number ends the task that asks about the write.
     task: Cell<u64>,
     /// See [`Follower::proven_at`].
     proven_at: Cell<Option<u64>>,
 }
 
+type OnOutcome = Box<dyn Fn(Option<WriteOutcome>)>;
+
+enum Origin {
+    /// This page sends the write. The cluster had this status before.
+    ThisPage(Status),
+    /// The tab sent it before a reload, to the cluster with this identity.
+    EarlierPage {
+        identity: String,
+        follower: Follower,
+    },
+}
+
+/// What a tab needs to follow a write after a reload.
+#[derive(Serialize, Deserialize)]
+pub struct EarlierWrite {
+    key: String,
+    /// The cluster's identity, as 16 hex digits.
+    identity: String,
+    follower: Follower,
+}
+
 impl Outcomes {
     /// Follows the write to `key` that is next sent with this ticket in [`CallOptions::ticket`](model::CallOptions::ticket).
     /// `on_outcome` gets each result until the outcome is no longer open. It gets `None` if a simulation has gone back in time,
     /// and the search begins again. The caller must [`stop`](Self::stop) each ticket in the end.
-    pub fn follow(
-        &'static self,
-        ticket: u64,
-        key: &str,
-        on_outcome: Box<dyn Fn(Option<WriteOutcome>)>,
-    ) {
+    pub fn follow(&'static self, ticket: u64, key: &str, on_outcome: OnOutcome) {
+        let origin = Origin::ThisPage(self.status());
+        self.add(ticket, key.to_owned(), origin, on_outcome);
+    }
+
+    /// Like [`Self::follow`], for a write from before this tab's reload.
+    pub fn follow_earlier(&'static self, ticket: u64, write: EarlierWrite, on_outcome: OnOutcome) {
+        let EarlierWrite {
+            key,
+            identity,
+            follower,
+        } = write;
+        self.add(
+            ticket,
+            key,
+            Origin::EarlierPage { identity, follower },
+            on_outcome,
+        );
+    }
+
+    fn add(&'static self, ticket: u64, key: String, origin: Origin, on_outcome: OnOutcome) {
         let followed = Rc::new(Followed {
             ticket,
-            key: key.to_owned(),
-            before: self.status(),
+            key,
+            origin,
             on_outcome,
             task: Cell::new(0),
             proven_at: Cell::new(None),
         });
         self.followed.borrow_mut().push(followed.clone());
         self.begin_asking(followed);
+    }
+
+    /// Stores writes for this tab's next page, each with the caller's description of it. Call this only when the page ends: the
+    /// next page may cancel these writes, so none of their calls may go on.
+    pub fn store_for_reload<T: Serialize>(&self, writes: Vec<T>, ticket_of: fn(&T) -> u64) {
+        let page = self.peers.page;
+        // A reload begins a simulation again, and the nodes of a closed page have been deleted or replaced.
+        if page.capabilities.time || page.is_closed() {
+            return;
+        }
+        let with_search = |write| Some((self.for_next_page(ticket_of(&write))?, write));
+        let writes = Vec::from_iter(writes.into_iter().filter_map(with_search));
+        if !writes.is_empty() {
+            let stored = json::store_for_tab(&storage_key(&page.name), &writes);
+            warn_if_failed("remember the open writes for a reload", stored);
+        }
+    }
+
+    /// Returns what [`Self::store_for_reload`] has stored, once.
+    pub fn take_earlier<T: DeserializeOwned>(&self) -> Vec<(EarlierWrite, T)> {
+        let page = self.peers.page;
+        if page.capabilities.time {
+            return Vec::new();
+        }
+        json::take_for_tab(&storage_key(&page.name)).unwrap_or_default()
+    }
+
+    /// `None` if the write was never sent.
+    fn for_next_page(&self, ticket: u64) -> Option<EarlierWrite> {
+        let followed = self.followed.borrow().get(self.place(ticket)?)?.clone();
+        let identity = match &followed.origin {
+            Origin::ThisPage(_) => self.identity()?,
+            Origin::EarlierPage { identity, .. } => identity.clone(),
+        };
+        let (write, _) = self.write_of(&followed)?;
+        Some(EarlierWrite {
+            key: followed.key.clone(),
+            identity,
+            follower: followed.origin.follower(write, &self.status()),
+        })
+    }
+
+    fn identity(&self) -> Option<String> {
+        Some(format!("{:016x}", self.peers.connection()?.identity))
     }
 
     pub fn stop(&self, ticket: u64) {
@@ -114,6 +199,17 @@ impl Outcomes {
         self.peers.connection()?.requests.followed_write(ticket)
     }
 
+    /// The write once it was sent, and the sequence number below which all calls of its session have ended.
+    fn write_of(&self, followed: &Followed) -> Option<(WriteId, u64)> {
+        match &followed.origin {
+            Origin::ThisPage(_) => self.write(followed.ticket),
+            Origin::EarlierPage { follower, .. } => {
+                let write = follower.search().write;
+                Some((write, write.seq.saturating_add(1)))
+            }
+        }
+    }
+
     fn begin_asking(&'static self, followed: Rc<Followed>) {
         let task = followed.task.get() + 1;
         followed.task.set(task);
@@ -137,17 +233,18 @@ impl Outcomes {
         loop {
             TimeoutFuture::new(std::mem::replace(&mut pause_ms, ROUND_MS)).await;
             is_wanted()?;
-            let Some((write, answered_below)) = self.write(followed.ticket) else {
+            let (Some(present), Some((write, answered_below))) =
+                (self.identity(), self.write_of(followed))
+            else {
                 continue;
             };
+            if matches!(&followed.origin, Origin::EarlierPage { identity, .. } if *identity != present)
+            {
+                (followed.on_outcome)(Some(WriteOutcome::Unknown(Missing::Nodes)));
+                return Some(());
+            }
             let status = self.status();
-            // A write that was made while the page was starting has no earlier status that lists the members.
-            let before = if followed.before.newest().is_some() {
-                &followed.before
-            } else {
-                &without_progress(&status)
-            };
-            let follower = follower.get_or_insert_with(|| Follower::new(write, before));
+            let follower = follower.get_or_insert_with(|| followed.origin.follower(write, &status));
             let logs = state_of_logs(&status);
             let outcome = match last_round.take() {
                 Some((last_logs, outcome)) if last_logs == logs => {
@@ -173,7 +270,7 @@ impl Outcomes {
                 && !self.is_giving_up.get()
                 && follower.should_give_up(&outcome, answered_below)
             {
-                self.give_up(write, &followed.key);
+                self.give_up(write.give_up(&followed.key, answered_below));
             }
         }
     }
@@ -190,8 +287,8 @@ impl Outcomes {
         answers.into_iter().flatten().collect()
     }
 
-    fn give_up(&'static self, write: WriteId, key: &str) {
-        let operation = Operation::Other(write.give_up(key));
+    fn give_up(&'static self, request: Ask) {
+        let operation = Operation::Other(request);
         self.is_giving_up.set(true);
         spawn_local(async move {
             // The nodes refuse this request even when it works. Its effect shows in their next findings.
@@ -206,6 +303,22 @@ impl Outcomes {
     fn status(&self) -> Status {
         self.peers.state().status("", &[])
     }
+}
+
+impl Origin {
+    fn follower(&self, write: WriteId, now: &Status) -> Follower {
+        match self {
+            Self::ThisPage(before) if before.newest().is_some() => Follower::new(write, before),
+            // A write that was made while the page was starting has no earlier status that lists the members.
+            Self::ThisPage(_) => Follower::new(write, &without_progress(now)),
+            Self::EarlierPage { follower, .. } => follower.clone(),
+        }
+    }
+}
+
+/// The key of the [`EarlierWrite`]s in `sessionStorage`.
+fn storage_key(cluster: &str) -> String {
+    of_cluster(cluster) + "open-writes"
 }
 
 /// The findings can only change when this changes.

@@ -8,6 +8,7 @@ use super::live::Client;
 use browser::clock::cluster_ms;
 use model::outcome::{Missing, WriteOutcome};
 use model::{ApiError, Update};
+use tab::page::window;
 use view_model::sent_writes::SentWrites;
 use view_model::write_result::{RequestKind, UnansweredWrite};
 
@@ -36,7 +37,29 @@ impl UnansweredWrites {
                 }
             }));
         }
+        writes.follow_across_reloads();
         provide_context(writes);
+    }
+
+    fn follow_across_reloads(self) {
+        let Ok(control) = self.client.cluster().control() else {
+            return;
+        };
+        let outcomes = &control.outcomes;
+        for (earlier, write) in outcomes.take_earlier::<UnansweredWrite>() {
+            let mut ticket = 0;
+            self.change(&mut |sent| ticket = sent.on_reloaded(write.clone()));
+            let on_outcome = move |outcome| self.set_outcome(ticket, outcome);
+            outcomes.follow_earlier(ticket, earlier, Box::new(on_outcome));
+        }
+        window::on_event("pagehide", move |_| {
+            let open = self.sent.read_untracked().left_open(cluster_ms());
+            outcomes.store_for_reload(open, |write| write.number);
+        });
+    }
+
+    fn set_outcome(self, ticket: u64, outcome: Option<WriteOutcome>) {
+        self.change(&mut |sent| sent.on_outcome(ticket, outcome.clone(), cluster_ms()));
     }
 
     pub fn get() -> Self {
@@ -56,7 +79,7 @@ impl UnansweredWrites {
         self.change(&mut |sent| ticket = sent.on_sent(label.to_owned(), kind, cluster_ms()));
         let set_outcome = move |outcome: Option<WriteOutcome>| {
             outcome.as_ref().inspect(|outcome| on_outcome(outcome));
-            self.change(&mut |sent| sent.on_outcome(ticket, outcome.clone(), cluster_ms()));
+            self.set_outcome(ticket, outcome);
         };
         match self.client.cluster().control() {
             Ok(control) => control.outcomes.follow(ticket, key, Box::new(set_outcome)),

@@ -160,8 +160,8 @@ impl Results {
                 self.changed_ms = self.changed_ms.min(at_ms);
             }
             Input::Clear => {
-                let newest_ms = self.rows.iter().map(Row::last_ms).reduce(f64::max);
-                self.since_ms = newest_ms.map_or(self.since_ms, f64::next_up);
+                let ends_ms = self.rows.iter().map(|row| row.last_ms().next_up());
+                self.since_ms = ends_ms.fold(self.since_ms, f64::max);
                 // The visitor must still learn what becomes of these.
                 self.rows
                     .retain(|row| matches!(&row.cause, Cause::Write(write) if write.is_open()));

@@ -224,7 +224,8 @@ impl Results {
         );
         match row {
             Some(row) => self.rows[row].cause = Cause::Write(write),
-            None if write.at_ms >= self.since_ms => {
+            // An open write may be from before a reload.
+            None if write.at_ms >= self.since_ms || write.is_open() => {
                 self.add_at_once(write.at_ms, Cause::Write(write));
             }
             None => {}

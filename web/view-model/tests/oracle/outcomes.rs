@@ -294,7 +294,8 @@ impl Visitor {
         );
         if gives_up {
             let deadline_ms = world.agenda.now() + 10_000;
-            let call = self.call(Operation::Other(write.give_up("k")), None, deadline_ms);
+            let give_up = write.give_up("k", self.client.answered_below(write.session));
+            let call = self.call(Operation::Other(give_up), None, deadline_ms);
             self.give_up_call = Some(self.last_call);
             self.handle(world, call);
         }
