@@ -118,18 +118,29 @@ async function open() {
   await start({ module_or_path: module });
 }
 
-/// Has the browser store the build for offline use, and looks for new versions.
-async function keep() {
-  // A room can't work without its server, which refuses requests that lack the room's code.
-  if (!build || room || !navigator.serviceWorker) return;
+const importOwn = (name) => import(here(`${name}?build=${build}`));
+/// A development build changes all the time. A room can't work without its server, which decides its build.
+const isRelease = Boolean(build) && !room;
+
+if (isRelease && navigator.serviceWorker) {
+  /// Calls a function of offline.js: page/offline_copy.rs
+  globalThis.tabraftOfflineCopy = async (name) => (await importOwn("offline.js"))[name]();
+  addEventListener("appinstalled", () => globalThis.tabraftOfflineCopy("storeUnattended"));
+}
+
+/// Looks for new versions, and stores the page if it is an installed app.
+async function followVersions() {
+  if (!isRelease) return;
   // The page itself reports what keeps it from opening.
   await window.tabraft?.ready.catch(() => {});
   // Let the cluster elect a leader and answer the first write.
   await new Promise((over) => setTimeout(over, 2000));
-  if (isSimulated) navigator.serviceWorker.ready.then(({ active }) => active?.postMessage("lessons"));
-  const idle = window.requestIdleCallback ?? ((then) => setTimeout(then, 1000));
+  await new Promise((idle) => (window.requestIdleCallback ? requestIdleCallback(idle) : setTimeout(idle, 1000)));
   // If the server has ended meanwhile, the next visit looks for new versions.
-  idle(() => import(here(`version.js?build=${build}`)).then((version) => version.watch(build), () => {}));
+  const [offline, version] = await Promise.all(["offline.js", "version.js"].map(importOwn)).catch(() => []);
+  if (!version) return;
+  version.watch(offline.find);
+  offline.storeIfWanted();
 }
 
 /// Many servers don't say how long the page may be cached, and browsers then assume hours. If the address
@@ -154,7 +165,7 @@ if (/^\?closed(&|$)/.test(location.search)) {
 } else {
   open().then(() => {
     refresh();
-    keep();
+    followVersions();
   }, (error) => {
     console.error(error);
     tabraftLoading.failed([program.content, program.dataset.wasm], error);

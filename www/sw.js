@@ -1,4 +1,4 @@
-// Keeps the files of one build, so that the page opens without its server.
+// Keeps the files of one build, so that the page opens without its server. offline.js registers this on request.
 //
 // The server decides what its address shows, so each navigation asks it first. If it has tabraft or doesn't
 // answer, the kept page opens. If it has something else, such as another project on the same port, that is
@@ -25,8 +25,6 @@ const PATIENCE_MS = 1_500;
 const LONG_PATIENCE_MS = 30_000;
 /// How long to keep the files while the address shows something else, in milliseconds.
 const KEPT_MS = 86_400_000;
-/// The files that are only kept once somebody has opened a story, a puzzle or a simulation.
-const LESSONS = /^(simulation|story|puzzle)/;
 /// Teachers and translators edit these on the server.
 const EDITABLE = ["story.txt", "course.json", "exercises.json"];
 /// The manual's files are kept only once somebody has read them.
@@ -38,7 +36,7 @@ addEventListener("activate", (event) => event.waitUntil(BUILD ? begin() : retire
 addEventListener("message", (event) => {
   if (event.data === "which") event.ports[0]?.postMessage(BUILD);
   if (event.data === "tidy") event.waitUntil(tidy());
-  if (event.data === "lessons") event.waitUntil(navigator.locks.request(LOCK, keepLessons));
+  if (event.data === "store") event.waitUntil(keepAgain(event.ports[0]));
   if (event.data === "claim") event.waitUntil(clients.claim());
   if (event.data !== "use") return;
   chosen = true;
@@ -176,7 +174,8 @@ async function fromServer(request, name) {
 
 async function fromOwn(request, name) {
   const kept = await caches.match(name, { cacheName: CACHE });
-  return kept ?? (LESSONS.test(name) ? fetch(request) : giveUp(request));
+  // The visitor may have removed the copy while this page was open.
+  return kept ?? ((await caches.has(CACHE)) ? giveUp(request) : fetch(request));
 }
 
 /// Keeps the server's newest text. A sign-in page is no such text, and that of another build is for another program.
@@ -256,17 +255,7 @@ async function explainMissingChapter() {
   return new Response(page, { status: 503, headers: { "content-type": "text/html; charset=utf-8" } });
 }
 
-/// What can't be stored now comes from the server, and is tried again with the next lesson.
-async function keepLessons() {
-  if (!(await caches.has(CACHE))) return;
-  const cache = await caches.open(CACHE);
-  await Promise.allSettled(Object.keys(FILES).filter((name) => LESSONS.test(name)).map(async (name) => {
-    const file = !(await cache.match(name)) && (await get(name, FILES[name]));
-    if (file) await cache.put(name, file);
-  }));
-}
-
-/// If one file is missing, deletes all of them. The next visit starts again.
+/// If one file is missing, deletes all of them. If the visitor has asked for the copy, offline.js stores it again.
 async function giveUp(request) {
   await caches.delete(CACHE);
   await registration.unregister();
@@ -289,24 +278,27 @@ async function keep() {
   await navigator.locks.request(LOCK, async () => {
     const cache = await caches.open(CACHE);
     try {
-      const results = await Promise.allSettled(Object.entries(FILES).filter(([name]) => !LESSONS.test(name)).map(async ([name, digest]) => {
+      const results = await Promise.allSettled(Object.entries(FILES).map(async ([name, digest]) => {
         const file = await get(name, digest);
         if (file) await cache.put(name, file);
       }));
       // The first in the list, not in time. Otherwise a notice that was dismissed would return with another file.
       const failed = results.find(({ status }) => status === "rejected");
       if (failed) throw failed.reason;
-      // An earlier build has kept them.
-      if (await caches.match("simulation.js")) await keepLessons();
       await renewManual();
     } catch (error) {
       await caches.delete(CACHE);
       // The page tells the user that it won't open without its server, and why.
       const pages = await clients.matchAll({ type: "window", includeUncontrolled: true });
-      for (const page of pages) page.postMessage({ unkept: error.message, build: BUILD, scope: registration.scope });
+      for (const page of pages) page.postMessage({ unkept: error.message, scope: registration.scope });
       throw error;
     }
   });
+}
+
+/// Stores the files after the visitor has removed them. Answers with the reason for a failure, or an empty string.
+async function keepAgain(port) {
+  port.postMessage(await keep().then(() => "", ({ message }) => message));
 }
 
 /// Returns a file to keep, or nothing if the page can do without it.

@@ -1,116 +1,156 @@
-// Keeps this build for times without a server, and offers new ones. All tabs run the same build: choosing a
-// new one in any tab reloads them all.
+// Offers new versions of the page. All tabs should run the same build, so choosing a new one in any tab reloads the others too.
+//
+// With an offline copy, the service worker finds and stores new builds. Without one, the tab asks the server.
+
+const SCOPE = new URL("./", document.baseURI).href;
 const HOUR_MS = 3_600_000;
+const MINUTE_MS = 60_000;
 const RELOADS = "All its open tabs reload and their nodes restart. Stored data stays.";
+const NEW_VERSION = `A new version of tabraft is available. ${RELOADS}`;
+const OTHER_COPY = `This browser has stored a different version of tabraft than the one on this page. ${RELOADS}`;
+const OLD_TABS = "Other tabs still run an earlier version of tabraft. With the new version, they reload and their nodes restart. "
+  + "Stored data stays.";
 
-const words = document.getElementById("version");
+/** @typedef {() => Promise<ServiceWorkerRegistration | undefined>} FindCopy */
 
+const build = document.querySelector("meta[name=build]")?.getAttribute("content");
+const place = /** @type {HTMLElement} */ (document.getElementById("version"));
+/** Tabs announce their builds here (`runs`), and the build that the visitor has chosen (`use`). */
+const tabs = new BroadcastChannel(`tabraft-builds:${SCOPE}`);
+/** The offer that is shown. @type {{ sentence: string, use: () => void } | undefined} */
+let shown;
+
+/**
+ * @param {string} sentence
+ * @param {() => void} use
+ */
 function offer(sentence, use) {
-  if (words.hasChildNodes()) return;
+  const isShown = shown?.sentence === sentence;
+  shown = { sentence, use };
+  if (isShown) return;
   const notice = document.createElement("p");
   notice.className = "notice";
   const text = document.createElement("span");
-  text.textContent = `${sentence} ${RELOADS}`;
+  text.textContent = sentence;
   const button = document.createElement("button");
   button.type = "button";
   button.dataset.testid = "use-version";
   button.textContent = "Use the new version";
-  button.addEventListener("click", use);
+  button.addEventListener("click", () => shown?.use());
   notice.append(text, button);
-  words.append(notice);
+  place.replaceChildren(notice);
 }
 
-/// Asks a service worker for its build.
+function withdrawOffer() {
+  shown = undefined;
+  place.replaceChildren();
+}
+
+/** @param {string} chosen The build that the visitor has chosen in any tab. */
+function switchTo(chosen) {
+  if (chosen === build) withdrawOffer();
+  else location.reload();
+}
+
+/**
+ * Asks a service worker for its build.
+ * @param {ServiceWorker} worker
+ * @returns {Promise<string>}
+ */
 const buildOf = (worker) => new Promise((done) => {
   const { port1, port2 } = new MessageChannel();
   port1.onmessage = ({ data }) => done(data);
   worker.postMessage("which", [port2]);
 });
 
-let hasTold = false;
-
-/// Tells the user that the page won't open without its server, unless they have already dismissed this. A page
-/// says it once, although it hears of every tab's attempt to store the files.
-function needsServer(cause) {
-  const key = "tabraft:needs-server";
-  const known = () => {
-    try {
-      return localStorage.getItem(key);
-    } catch {
-      return null;
-    }
-  };
-  if (hasTold || known() === cause) return;
-  hasTold = true;
-  const sentence = "This page does not open without its server, because the browser cannot store its files.";
-  tabraftLoading.notice(`${sentence} ${cause}`, () => localStorage.setItem(key, cause));
-}
-
-/// Firefox doesn't register a service worker if the server forbids storing its file.
-async function whyNotKept(address) {
-  const rules = await fetch(address, { cache: "no-cache" }).then(({ headers }) => headers.get("cache-control"), () => "");
-  return /no-store/i.test(rules ?? "") ? "The server forbids that (Cache-Control: no-store)." : "";
-}
-
-export async function watch(build) {
-  const container = navigator.serviceWorker;
-  // Sent when the user has chosen a build in any tab. Pages that already run it needn't reload.
-  container.addEventListener("message", ({ data }) => {
-    // The origin may have other copies of the page.
-    if (data?.scope !== new URL("./", document.baseURI).href) return;
-    // If a kept build is already in use, this one can be kept later.
-    if (data.unkept && data.build === build && !container.controller) needsServer(data.unkept);
-    if (!data.use) return;
-    if (data.use === build) words.replaceChildren();
-    else location.reload();
-  });
-  container.startMessages();
-
-  let registration;
-  try {
-    registration = await container.register("./sw.js");
-  } catch (error) {
-    // The page still works as long as it has a server.
-    console.info("tabraft: this browser does not store the page for offline use:", error);
-    const address = new URL("sw.js", document.baseURI).href;
-    const cause = await tabraftLoading.look(address) || await whyNotKept(address);
-    // Otherwise the browser itself keeps nothing, for example in a private window.
-    if (cause) needsServer(cause);
-    return;
-  }
-  const use = () => {
-    if (registration.waiting) registration.waiting.postMessage("use");
-    else location.reload();
-  };
-  const look = () => {
-    if (registration.waiting && registration.active) {
-      offer("A new version of tabraft is available.", use);
-    }
-  };
-  const follow = (worker) => worker?.addEventListener("statechange", look);
-  registration.addEventListener("updatefound", () => follow(registration.installing));
-  follow(registration.installing);
+/**
+ * Offers the builds that the service worker stores.
+ * @param {ServiceWorkerRegistration} copy
+ */
+async function followCopy(copy) {
+  const use = () => (copy.waiting ? copy.waiting.postMessage("use") : location.reload());
+  const look = () => copy.waiting && offer(NEW_VERSION, use);
+  const followNewWorker = () => copy.installing?.addEventListener("statechange", look);
+  copy.addEventListener("updatefound", followNewWorker);
+  followNewWorker();
   look();
 
-  // A page may stay open for days.
-  const ask = () => registration.update().catch(() => {
-    // The server isn't reachable. Try again next time.
-  });
-  setInterval(ask, HOUR_MS);
-  let asked = Date.now();
-  document.addEventListener("visibilitychange", () => {
-    if (document.hidden || Date.now() - asked < HOUR_MS / 60) return;
-    asked = Date.now();
-    ask();
-  });
-
-  // Both may take as long as the service worker needs to start.
-  const { active } = await container.ready;
+  const { active } = copy;
+  if (!active) return;
   active.postMessage("tidy");
-  const kept = await buildOf(active);
+  const stored = await buildOf(active);
   // A page that was opened before the service worker became active isn't controlled by it yet.
-  if (kept === build && !container.controller) active.postMessage("claim");
-  if (kept !== build && !registration.installing) {
-    offer("This browser has stored a different version of tabraft than the one on this page.", use);
-  }
+  if (stored === build && !navigator.serviceWorker.controller) active.postMessage("claim");
+  if (stored !== build && !copy.installing && !copy.waiting) offer(OTHER_COPY, use);
+}
+
+/** The build that the server has now, if it answers with a release build. */
+async function buildOnServer() {
+  const page = await fetch(SCOPE, { cache: "no-store" }).then((response) => response.text()).catch(() => "");
+  // Hosting services may rewrite the page.
+  const [meta = ""] = page.match(/<meta[^>]*\bname=["']?build\b[^>]*>/i) ?? [];
+  return meta.match(/[0-9a-f]{16}/)?.[0];
+}
+
+/**
+ * Offers the server's build if this tab or another one doesn't run it.
+ * @param {string} [other] The build of another tab, if that differs from this tab's.
+ */
+async function compareWithServer(other) {
+  const newest = await buildOnServer();
+  if (!newest) return;
+  const use = () => {
+    tabs.postMessage({ use: newest });
+    switchTo(newest);
+  };
+  if (newest !== build) return offer(NEW_VERSION, use);
+  // The server has gone back to this build.
+  if (shown?.sentence === NEW_VERSION) withdrawOffer();
+  if (!other) return;
+  offer(OLD_TABS, use);
+  // Each tab holds the lock of its build: start.js.
+  await navigator.locks?.request(`tabraft-page:${other}`, () => shown?.sentence === OLD_TABS && withdrawOffer());
+}
+
+/** @param {FindCopy} findCopy */
+export async function watch(findCopy) {
+  /** @type {ServiceWorkerRegistration | undefined} */
+  let followed;
+  /** The visitor may store or remove the copy at any time, in any tab. */
+  const currentCopy = async () => {
+    const copy = await findCopy();
+    if (copy && copy !== followed) followCopy((followed = copy));
+    return copy;
+  };
+  /** @param {string} [other] The build of another tab, if that differs from this tab's. */
+  const lookForUpdate = async (other) => {
+    const copy = await currentCopy();
+    // If the server isn't reachable, the next look tries again.
+    await (copy ? copy.update() : compareWithServer(other)).catch(() => {});
+  };
+
+  const container = navigator.serviceWorker;
+  // The origin may have other copies of the page.
+  container?.addEventListener("message", ({ data }) => data?.scope === SCOPE && data.use && switchTo(data.use));
+  container?.startMessages();
+  container?.ready.then(currentCopy);
+
+  tabs.onmessage = ({ data }) => {
+    if (data?.use) return switchTo(data.use);
+    if (!data?.runs || data.runs === build) return;
+    if (!data.isReply) tabs.postMessage({ runs: build, isReply: true });
+    lookForUpdate(data.runs);
+  };
+  tabs.postMessage({ runs: build });
+
+  // A page may stay open for days.
+  setInterval(lookForUpdate, HOUR_MS);
+  let lookedMs = Date.now();
+  document.addEventListener("visibilitychange", () => {
+    if (document.hidden || Date.now() - lookedMs < MINUTE_MS) return;
+    lookedMs = Date.now();
+    lookForUpdate();
+  });
+  // This page may have come from the HTTP cache. With a copy, the browser has looked for an update when it opened the page.
+  if (!(await currentCopy())) await compareWithServer();
 }

@@ -128,6 +128,12 @@ impl Browser {
         )
     }
 
+    /// Kills one of its processes with SIGKILL. This doesn't need the driver, which may be waiting for a page.
+    pub async fn kill_process(&self, pid: u32) -> Result<()> {
+        self.was_hurt.store(true, Ordering::Relaxed);
+        processes::kill(&[pid]).await
+    }
+
     /// Restarts a killed browser with the same profile.
     pub async fn restart(&self) -> Result<()> {
         let mut session = self.session.lock().await;

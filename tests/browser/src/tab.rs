@@ -2,7 +2,6 @@
 
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
@@ -11,7 +10,6 @@ use serde_json::{Value, json};
 use thirtyfour::WindowHandle;
 
 use crate::browser::{Browser, Kind, Purpose};
-use crate::processes;
 use crate::status::{Agreement, Status, others};
 use crate::wait::{CALL_TIMEOUT_MS, SOON, eventually};
 
@@ -400,8 +398,7 @@ impl Tab {
     /// Kills the process that renders this tab and hosts its workers with SIGKILL. Returns the process id.
     pub async fn kill_renderer(&self) -> Result<u32> {
         let pid = self.browser.renderer_of(&self.window).await?;
-        self.browser.was_hurt.store(true, Ordering::Relaxed);
-        processes::kill(&[pid]).await?;
+        self.browser.kill_process(pid).await?;
         eventually("the killed tab to stop responding", SOON, async || {
             let alive = self.answers().await;
             ensure!(!alive, "it still responds");

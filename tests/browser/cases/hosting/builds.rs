@@ -8,6 +8,7 @@ use tabraft_browser_tests::build::{between, copy, numberless};
 use tabraft_browser_tests::case::{dist, workspace};
 use tabraft_browser_tests::runner::Missing;
 use tabraft_browser_tests::server::{COLLECTOR, MOUNT, with_collector};
+use tabraft_browser_tests::tab::Tab;
 
 /// Only a release build knows the size of its wasm module, and downloads its workers' files in advance.
 pub fn needs_release() -> Result<()> {
@@ -15,6 +16,15 @@ pub fn needs_release() -> Result<()> {
         return Ok(());
     }
     Err(Missing("this is no release build: run `make build`".into()).into())
+}
+
+/// Waits until a page with a build number has done what it does by itself after it has opened.
+pub async fn until_settled(tab: &Tab) -> Result<()> {
+    let has_loaded =
+        "performance.getEntriesByType('resource').some(({ name }) => name.includes('/version.js'))";
+    let is_development = "!document.querySelector('meta[name=build]').content";
+    tab.until(&format!("{is_development} || {has_loaded}"))
+        .await
 }
 
 pub struct Build {

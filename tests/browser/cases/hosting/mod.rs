@@ -3,6 +3,7 @@
 pub mod builds;
 pub mod download;
 pub mod loading;
+pub mod offline_copy;
 pub mod service_worker;
 pub mod static_hosts;
 
@@ -31,4 +32,9 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, static_hosts::links_changed_by_others),
     entry!(CHROMIUM, static_hosts::damaged_links),
     entry!(CHROMIUM of BOTH, service_worker::story_survives_an_update),
+    entry!(BOTH, offline_copy::stored_only_on_request),
+    entry!(CHROMIUM, offline_copy::an_installed_page_is_stored),
+    entry!(CHROMIUM of BOTH, offline_copy::an_unrequested_copy_goes_on),
+    entry!(CHROMIUM, offline_copy::a_tab_loads_while_another_is_killed),
+    entry!(CHROMIUM of BOTH, offline_copy::new_version_without_a_copy),
 ];

@@ -143,6 +143,20 @@ async fn seen(tab: &Tab) -> Result<Seen> {
     tab.query(look).await
 }
 
+/// Asks for an offline copy, as a visitor does.
+pub async fn ask_for_copy(tab: &Tab) -> Result<()> {
+    tab.press("open-about").await?;
+    tab.press("store-offline-copy").await
+}
+
+/// Asks for an offline copy, and waits until the browser has stored this build.
+pub async fn store(tab: &Tab, build: &Build) -> Result<()> {
+    ask_for_copy(tab).await?;
+    tab.claims("offline-copy-told", "Done").await?;
+    tab.press("close-about").await?;
+    keeps(tab, build).await
+}
+
 /// Waits until the tab runs this build, and the browser stores this build and no other.
 pub async fn keeps(tab: &Tab, build: &Build) -> Result<()> {
     eventually("the build to be stored", SOON, async || {
@@ -162,7 +176,7 @@ pub async fn keeps(tab: &Tab, build: &Build) -> Result<()> {
 }
 
 /// Reloads the page like a user. Firefox's driver would bypass the stored files.
-async fn reload(tab: &Tab) -> Result<()> {
+pub async fn reload(tab: &Tab) -> Result<()> {
     load_anew(tab).await?;
     tab.ready().await
 }
@@ -187,13 +201,13 @@ async fn give_up(tab: &Tab) -> Result<()> {
     .await
 }
 
-/// After the first visit, the page opens, accepts writes and starts nodes without its server.
+/// With an offline copy, the page opens, accepts writes and starts nodes without its server.
 pub async fn without_server(case: &Case) -> Result<()> {
     let build = Build::first(&case.folder().join("first"))?;
     case.server.serve_build(&build.folder);
     let tab = case.open_healthy(3, "").await?;
     tab.put("before", "1").await?;
-    keeps(&tab, &build).await?;
+    store(&tab, &build).await?;
     case.ensure_clean().await?;
 
     case.server.switch_off().await?;
@@ -225,15 +239,16 @@ pub async fn without_server(case: &Case) -> Result<()> {
     case.forget_unreachable().await
 }
 
-/// One opened lesson brings all of them, and an edited story still shows.
+/// The copy includes the lessons, and an edited story still shows.
 pub async fn lessons_without_server(case: &Case) -> Result<()> {
     let build = Build::first(&case.folder().join("first"))?;
     case.server.serve_build(&build.folder);
-    let tab = case.open("main", "&story=raft").await?;
-    eventually("the lessons to be stored", FOUND, async || {
-let look = "return (await Promise.all(['simulation_bg.wasm', 'simulation.js', 'simulation_loader.js', 'story.txt', 'story.css', 'puzzle.css'].map((name) => caches.match(name)))).every(Boolean)";
-ensure!(tab.query::<bool>(look).await?, "not yet");
-Ok(()) }).await?;
+    let tab = case.open("main", "&nodes=1").await?;
+    store(&tab, &build).await?;
+    case.server.switch_off().await?;
+    tab.go_to(&case.url("main", "&story=raft")).await?;
+    tab.claims("story-step", "drawn=true").await?;
+    case.server.switch_on().await?;
     let text = "story: raft\nsay: x = 1 נשמר 2*f\nstart: nodes 1\nword: server => שרת";
     std::fs::write(build.folder.join("story.txt"), text)?;
     for is_online in [true, false] {
@@ -279,9 +294,8 @@ pub async fn new_version(case: &Case) -> Result<()> {
     let two = case.open("main", "&nodes=3&host=3").await?;
     one.healthy(3).await?;
     one.put("before", "1").await?;
-    for tab in [&one, &two] {
-        keeps(tab, &first).await?;
-    }
+    store(&one, &first).await?;
+    keeps(&two, &first).await?;
     case.ensure_clean().await?;
 
     // This build is incomplete: its service worker is there, but one file doesn't match its digest.
@@ -366,7 +380,7 @@ pub async fn development_is_fresh(case: &Case) -> Result<()> {
     let build = Build::first(&case.folder().join("first"))?;
     case.server.serve_build(&build.folder);
     let tab = case.open("main", "&nodes=3&host=auto").await?;
-    keeps(&tab, &build).await?;
+    store(&tab, &build).await?;
     tab.put("before", "1").await?;
     let development = build.for_development(&case.folder().join("development"))?;
     case.server.serve_build(&development);
@@ -486,8 +500,9 @@ pub async fn installable(case: &Case) -> Result<()> {
 pub async fn story_survives_an_update(case: &Case) -> Result<()> {
     let first = Build::first(&case.folder().join("first"))?;
     case.server.serve_build(&first.folder);
-    let tab = case.open("main", "&story=raft").await?;
-    tab.until("navigator.serviceWorker.controller && await caches.match('story.txt') && await caches.match('simulation_bg.wasm')").await?;
+    let tab = case.open("main", "&nodes=1").await?;
+    store(&tab, &first).await?;
+    tab.go_to(&case.url("main", "&story=raft")).await?;
     let second = first.another(&case.folder().join("second"), "second")?;
     std::fs::write(second.folder.join("story.txt"), "novelty: 1")?;
     case.server.serve_build(&second.folder);

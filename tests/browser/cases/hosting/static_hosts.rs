@@ -6,6 +6,7 @@ use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::server::{MOUNT, file};
 
 use super::builds::Build;
+use super::service_worker::{ask_for_copy, keeps, store};
 
 /// Waits until the page's text contains each of `words`.
 async fn says(tab: &Tab, words: &str) -> Result<()> {
@@ -14,25 +15,6 @@ async fn says(tab: &Tab, words: &str) -> Result<()> {
         ensure!(
             words.split(' ').all(|word| text.contains(word)),
             "it says {text:?}"
-        );
-        Ok(())
-    })
-    .await
-}
-
-/// Opens a build and waits until the browser has stored it.
-async fn keep(case: &Case, tab: &Tab, build: &Build) -> Result<()> {
-    tab.navigate(&case.url("main", "&nodes=1")).await?;
-    tab.ready().await?;
-    eventually("the build to be stored", SOON, async || {
-        ensure!(
-            kept(tab).await? == [build.number.clone()],
-            "it isn't stored"
-        );
-        let controlled = "return Boolean(navigator.serviceWorker.controller)";
-        ensure!(
-            tab.query::<bool>(controlled).await?,
-            "its service worker doesn't control the page"
         );
         Ok(())
     })
@@ -59,7 +41,7 @@ pub async fn another_project_at_the_address(case: &Case) -> Result<()> {
     case.server.serve_build(&build.folder);
     let tab = case.open("main", "&nodes=1").await?;
     tab.put("before", "1").await?;
-    keep(case, &tab, &build).await?;
+    store(&tab, &build).await?;
     let url = case.url("main", "&nodes=1");
 
     // A login page is served at every path. The stored files must survive it.
@@ -131,9 +113,10 @@ pub async fn another_project_at_the_address(case: &Case) -> Result<()> {
     })
     .await?;
 
-    // If tabraft is served there again, its data is still there.
+    // If tabraft is served there again, its data is still there, and the copy that the visitor has asked for returns.
     case.server.behave_well();
-    keep(case, &tab, &build).await?;
+    tab.go_to(&url).await?;
+    keeps(&tab, &build).await?;
     tab.ensure_value("before", "1").await?;
     // Now the server has nothing at this address.
     case.server.behave(|path, _| {
@@ -302,7 +285,7 @@ pub async fn hosts_that_change_files(case: &Case) -> Result<()> {
     });
     let tab = case.open("main", "&nodes=1").await?;
     tab.healthy(1).await?;
-    keep(case, &tab, &build).await?;
+    store(&tab, &build).await?;
     for url in [url.replace("/?", "?"), url.replace("/?", "/index.html?")] {
         tab.navigate(&url).await?;
         tab.ready().await.with_context(|| format!("at {url}"))?;
@@ -317,7 +300,7 @@ pub async fn hosts_that_change_files(case: &Case) -> Result<()> {
     tab.ready().await.context("without the server")?;
     tab.healthy(1).await?;
 
-    // If a host changes a file of the program, the page opens, but says that it needs its server.
+    // The browser loses the copy. If the host now changes a file of the program, the page opens, but says that it needs its server.
     case.server.switch_on().await?;
     let clear = "for (const it of await caches.keys()) await caches.delete(it);\
                  for (const it of await navigator.serviceWorker.getRegistrations()) await it.unregister();";
@@ -337,14 +320,9 @@ pub async fn hosts_that_change_files(case: &Case) -> Result<()> {
     let says_why = |text: &str| text.contains("app-");
     tab.shows("hosting", "why it needs its server", says_why)
         .await?;
-    // Each further tab tries to store the files again, and all tabs hear why that fails.
-    let listen = "navigator.serviceWorker.onmessage = () => { window.hasHeard = true; }";
-    tab.execute(listen).await?;
-    let second = case.open_at(&url).await?;
-    second.shows("hosting", "the same", says_why).await?;
-    tab.until("window.hasHeard").await?;
-    let text = tab.text("hosting").await?;
-    ensure!(text.matches("Dismiss").count() == 1, "{text}");
+    // The button says the same.
+    ask_for_copy(&tab).await?;
+    tab.shows("offline-copy-told", "the same", says_why).await?;
     case.forget_errors().await
 }
 

@@ -3,7 +3,7 @@
 use tabraft_browser_tests::prelude::*;
 
 use crate::hosting::builds::Build;
-use crate::hosting::service_worker::{keeps, looks_for_update};
+use crate::hosting::service_worker::{keeps, looks_for_update, store};
 
 /// Waits until the service worker has stored a chapter and its style sheets.
 async fn until_stored(tab: &Tab, chapter: &str) -> Result<()> {
@@ -18,7 +18,7 @@ pub async fn manual_without_server(case: &Case) -> Result<()> {
     let first = Build::first(&case.folder().join("first"))?;
     case.server.serve_build(&first.folder);
     let page = case.open("main", "&nodes=1").await?;
-    keeps(&page, &first).await?;
+    store(&page, &first).await?;
     let served = case.server.served();
     ensure!(
         !served.iter().any(|name| name.starts_with("manual")),

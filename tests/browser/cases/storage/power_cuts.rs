@@ -12,6 +12,8 @@ use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{BOTH, Entry, NONE, number_from};
 use tabraft_browser_tests::server::{MOUNT, file, with_collector};
 
+use crate::hosting::builds::until_settled;
+
 const CASES: &[Entry] = &[
     entry!(NONE of BOTH, self::power_cuts_lose_relaxed_writes).alone(),
     entry!(NONE of BOTH, self::power_cuts_lose_nothing).alone(),
@@ -26,7 +28,6 @@ const SNAPSHOT_ENTRIES: usize = 20;
 const CONTROL_CUTS_MAX: u64 = 5;
 /// More than a cluster can write between two cuts.
 const VERSIONS_PER_CUT: u64 = 1_000_000;
-const MISCOUNTED: &str = "STORAGE_MISCOUNTED";
 
 #[derive(Clone, Copy)]
 struct Cluster {
@@ -55,15 +56,14 @@ const PAIR: Cluster = Cluster {
 };
 
 /// No acknowledged write is lost, in a cluster of three and in a pair with an archive. After every second cut, the
-/// archive alone must have the pair's writes.
+/// archive alone must have the pair's writes. The browser must accept writes after each cut, without another restart.
 async fn power_cuts_lose_nothing(case: &Case) -> Result<()> {
     let cuts = number_from("CUTS", 0)?;
     ensure!(cuts > 0, "CUTS must be at least 1");
-    serve_with_service_worker(case);
+    serve_with_number(case);
     let mut machine = Machine::start(case, &[PLAIN, PAIR]).await?;
-    // The first cut also hits the files that the service worker has just stored. That is what Firefox miscounts.
-    let installed = "if (document.querySelector('meta[name=build]')?.content) await navigator.serviceWorker.ready";
-    machine.tabs[PAIR.name].execute(installed).await?;
+    // The first cut also hits whatever the page stores by itself. Firefox would miscount an offline copy.
+    until_settled(&machine.tabs[PAIR.name]).await?;
     for cut in 1..=cuts {
         let pair = Cluster {
             is_restored: cut % 2 == 0,
@@ -76,12 +76,11 @@ async fn power_cuts_lose_nothing(case: &Case) -> Result<()> {
         ensure_kept!(lost.is_empty(), "cut {cut} lost writes: {lost:#?}");
     }
     println!(
-        "  {}: {cuts} cuts lost none of {} writes to three nodes and {} to a pair; {} restores from its archive, {} restarts after {MISCOUNTED}",
+        "  {}: {cuts} cuts lost none of {} writes to three nodes and {} to a pair; {} restores from its archive",
         case.kind().name(),
         case.server.acked_count(PLAIN.name),
         case.server.acked_count(PAIR.name),
         cuts / 2,
-        machine.restarts,
     );
     case.browser.close_all().await?;
     case.forget_errors().await
@@ -105,8 +104,8 @@ async fn power_cuts_lose_relaxed_writes(case: &Case) -> Result<()> {
     bail!("{CONTROL_CUTS_MAX} cuts lost no relaxed write, so cuts prove nothing on this machine")
 }
 
-/// Other tests get a page without its build's number, which installs no service worker.
-fn serve_with_service_worker(case: &Case) {
+/// Serves the page as a visitor gets it. Other tests get it without its build's number.
+fn serve_with_number(case: &Case) {
     case.server.behave(|path, bytes| {
         Some(match bytes {
             Some(page) if path == MOUNT => file(
@@ -125,8 +124,6 @@ struct Machine<'a> {
     image: Image,
     /// Each cluster's tab, by name.
     tabs: BTreeMap<&'static str, Tab>,
-    /// How often the page has advised restarting the browser.
-    restarts: u64,
     writes_large_values: bool,
 }
 
@@ -138,7 +135,6 @@ impl<'a> Machine<'a> {
             case,
             image,
             tabs: BTreeMap::new(),
-            restarts: 0,
             writes_large_values: false,
         };
         machine.open(clusters).await?;
@@ -147,14 +143,7 @@ impl<'a> Machine<'a> {
 
     /// Writes, cuts the power with writes in flight, and opens the clusters again. Returns the lost writes.
     async fn cut(&mut self, cut: u64, clusters: &[Cluster]) -> Result<Vec<String>> {
-        if let Err(error) = self.write(cut).await {
-            let lost = self.follow_advice(error, clusters).await?;
-            if !lost.is_empty() {
-                return Ok(lost);
-            }
-            self.write(cut).await?;
-        }
-        // Only the page's errors count. After a cut, Chromium may log "Failed to access storage" if there is a service worker.
+        self.write(cut).await?;
         let errors = self.case.server.errors();
         ensure_kept!(errors.is_empty(), "there are console errors: {errors:#?}");
         self.case.browser.kill().await?;
@@ -162,41 +151,12 @@ impl<'a> Machine<'a> {
         remove_empty_settings(&self.case.browser.profile())?;
         // Processes don't die at the same instant, and the last ones may have complained.
         self.case.server.forget();
-        match self.open(clusters).await {
-            Err(error) => self.follow_advice(error, clusters).await,
-            lost => lost,
-        }
-    }
-
-    /// After a cut, Firefox's count of the used space may go below zero, at once or when a file shrinks later. If a call or
-    /// a node says so, this restarts the browser as the page advises, and returns the lost writes. Other errors stay errors.
-    async fn follow_advice(
-        &mut self,
-        error: anyhow::Error,
-        clusters: &[Cluster],
-    ) -> Result<Vec<String>> {
-        let mut is_advised = error.root_cause().to_string().starts_with(MISCOUNTED);
-        for tab in self.tabs.values() {
-            is_advised |= tab
-                .status()
-                .await
-                .is_ok_and(|status| is_miscounted(&status));
-        }
-        if !is_advised {
-            return Err(error);
-        }
-        self.restarts += 1;
-        self.case.browser.quit().await?;
-        // The puts that failed have been reported as errors.
-        self.case.server.forget();
-        self.open(clusters)
-            .await
-            .context("restarting the browser didn't help")
+        self.open(clusters).await
     }
 
     /// Starts the writers, and waits until each cluster has had enough writes for a snapshot.
     async fn write(&self, cut: u64) -> Result<()> {
-        let first = (cut + self.restarts) * VERSIONS_PER_CUT;
+        let first = cut * VERSIONS_PER_CUT;
         for (name, tab) in &self.tabs {
             let args = json!({ "cluster": name, "firstVersion": first, "isLarge": self.writes_large_values });
             tab.run("harness.powerCuts.write(args)", args).await?;
@@ -262,12 +222,7 @@ impl Cluster {
         if self.is_restored {
             restore(&tab).await?;
         }
-        eventually("equal replicas", SOON, async || {
-            let status = tab.status().await?;
-            ensure_kept!(!is_miscounted(&status), "{MISCOUNTED}: {status}");
-            status.ensure_agreement(nodes)
-        })
-        .await?;
+        tab.agreement(nodes).await?;
         Ok(tab)
     }
 }
@@ -294,11 +249,4 @@ async fn restore(tab: &Tab) -> Result<()> {
         .await
         .context("restoring")
         .map(drop)
-}
-
-fn is_miscounted(status: &Status) -> bool {
-    status
-        .nodes
-        .iter()
-        .any(|node| node.problem_code == MISCOUNTED)
 }

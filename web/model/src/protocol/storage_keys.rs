@@ -1,8 +1,8 @@
 //! All keys of the browser's web storage. Released builds have written them, so none may change.
 //!
-//! Three more belong to scripts that run before the page's program: `tabraft:reloaded` to `loading.js`,
-//! `tabraft:needs-server` to `version.js`, and `tabraft.room/<code>` to `room/page.js`. The last one holds a room's
-//! cluster name, which the device needs to delete that cluster's data after the room is reset.
+//! Some more belong to the page's scripts: `tabraft:reloaded` and `tabraft:broken-files` to `loading.js`,
+//! `tabraft:needs-server` and `tabraft.offline-copy/<folder>` to `offline.js`, and `tabraft.room/<code>` to `room/page.js`. The
+//! last one holds a room's cluster name, which the device needs to delete that cluster's data after the room is reset.
 
 pub fn is_ours(key: &str) -> bool {
     key.starts_with("tabraft:") || key.starts_with("tabraft.")

@@ -3,7 +3,7 @@
 use js_sys::{ArrayBuffer, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{RequestInit, RequestMode, Response, Url};
+use web_sys::{RequestCache, RequestInit, RequestMode, Response, Url};
 
 use super::saved_file::{TRACE_MAX, too_large};
 use model::{ApiError, Code};
@@ -42,6 +42,8 @@ pub async fn part(path: &str, from: usize) -> Result<(Vec<u8>, bool), ApiError> 
     // In this mode, the browser also refuses a redirect to another origin.
     let options = RequestInit::new();
     options.set_mode(RequestMode::SameOrigin);
+    // People edit these files on the server.
+    options.set_cache(RequestCache::NoCache);
     let response = JsFuture::from(window.fetch_with_str_and_init(&address, &options))
         .await
         .map_err(failed)?;

@@ -1,9 +1,11 @@
-//! *Help*: the manual, the [`glossary`], the Raft paper, and what tabraft is built on.
+//! *Help*: the manual, the [`glossary`], the Raft paper, the offline copy, and what tabraft is built on.
 
 pub mod glossary;
+mod offline_copy;
 
 use leptos::prelude::*;
 
+use self::offline_copy::OfflineCopy;
 use crate::panels::frame::PanelButton;
 use tab::page::files;
 use view_model::navigation::panel::Panel;
@@ -58,6 +60,7 @@ pub fn About() -> impl IntoView {
                     })}"."
             </p>
         </div>
+        <OfflineCopy />
         <div class="part">
             <h3>"Raft"</h3>
             <p>
