@@ -7,6 +7,8 @@ module.exports = [
   recommended,
   // tsc knows the browser's names better.
   { rules: { "no-undef": "off" } },
+  // Old browsers need a name in each `catch`.
+  { files: ["www/loading.js"], rules: { "no-unused-vars": ["error", { caughtErrorsIgnorePattern: "^_$" }] } },
   {
     files: ["www/experiments/*.js"],
     ignores: ["www/experiments/writes.js"],

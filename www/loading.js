@@ -1,5 +1,10 @@
 // Explains why the page doesn't start or has stopped. Old browsers must be able to run this file, too.
-(function () {
+(function run() {
+  // index.html runs this twice: as soon as it arrives, which may be before the style sheets, and in any case before start.js.
+  if (self.tabraftLoading) return;
+  // The parser may not have reached the last element that this needs.
+  if (!document.getElementById("loading-help")) return setTimeout(run, 50);
+
   var LOADING = "Loading tabraft…";
   var STALLED = "The download has stalled. The server or the network is slow, or does not answer.";
   /// After this time without a byte, the page says so. After `patienceMs`, it reloads.
@@ -12,10 +17,27 @@
   var SANDBOXED = "This page is in a sandboxed frame, where browsers give it no storage. Open it in its own tab: ";
   var TOO_OLD = "tabraft needs a newer browser: Chrome or Edge 105, Firefox 126, Safari 16.4, or later.";
   var POLICY = "script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; worker-src 'self'; connect-src 'self'";
+  var NO_STYLES = "A style sheet could not be loaded, so the page may look wrong.";
+  /// A name with a hash identifies its content.
+  var HASHED = /-[0-9a-f]{12,}[._]/;
   var SCRIPT_TYPE = /^(text|application)\/(x-)?(java|ecma)script$/;
   /// The errors of a wasm module and a script from different builds: an import or an export is missing.
   var MIXED_BUILDS = /LinkError|Import #\d|bindgen\w* is not a function/;
   var DIFFERENT_BUILDS = "Its files are from different builds. Reload the page.";
+  /// This key of `sessionStorage` tells the tab's next page that the HTTP cache may have a broken file.
+  var BROKEN_FILES = "tabraft:broken-files";
+  var FOLDER = location.href.split(/[?#]/)[0].replace(/[^/]*$/, "");
+  var build = document.querySelector("meta[name=build]").content;
+  /// Whether this page has just reloaded itself after a repair of the cache. It doesn't do that twice in a row.
+  var wasRepaired = Boolean(history.state && history.state.wasRepaired);
+  /// The promise of `repairCache`, once that was called.
+  var repair;
+  /// The promises for which the program's start waits.
+  var checks = [];
+  var sheets = Array.prototype.filter.call(document.querySelectorAll("link[rel=stylesheet]"), function (link) {
+    return link.href.indexOf(FOLDER) === 0;
+  });
+  var areSheetsBlocking = true;
   var hasFailed = false;
   var isDownloading = true;
   var isStalled = false;
@@ -56,6 +78,31 @@
     location.reload();
   }
 
+  /// Each of the page's style sheets has rules. Browsers refuse to list those of one that is loading or has failed.
+  function lacksRules(link) {
+    try {
+      return link.sheet.cssRules.length === 0;
+    } catch (_) {
+      return true;
+    }
+  }
+
+  /// A browser draws nothing while it waits for the page's style sheets. It doesn't wait for those that a script has added.
+  function unblockSheets() {
+    if (!areSheetsBlocking) return;
+    areSheetsBlocking = false;
+    sheets = sheets.map(function (link) {
+      if (!lacksRules(link)) return link;
+      var copy = link.cloneNode();
+      checks.push(new Promise(function (done) { copy.onload = copy.onerror = done; }));
+      link.after(copy);
+      link.remove();
+      return copy;
+    });
+    // Firefox goes on waiting until a script needs the layout.
+    document.body.getBoundingClientRect();
+  }
+
   /// Notes that some bytes have arrived.
   function advanced() {
     if (!isDownloading) return;
@@ -63,6 +110,7 @@
     showStall(false);
     timer = setTimeout(function () {
       showStall(true);
+      unblockSheets();
       timer = setTimeout(reload, patienceMs - STALLED_MS);
     }, STALLED_MS);
   }
@@ -85,6 +133,8 @@
 
   /// Shows a sentence above the page. The page works in spite of this problem.
   function notice(text, dismissed) {
+    var place = document.getElementById("hosting");
+    if (place.textContent.indexOf(text) >= 0) return;
     var line = document.createElement("p");
     var words = document.createElement("span");
     var button = document.createElement("button");
@@ -98,7 +148,7 @@
       if (dismissed) dismissed();
     };
     line.append(words, button);
-    document.getElementById("hosting").append(line);
+    place.append(line);
   }
 
   function nameOf(address) {
@@ -112,45 +162,56 @@
     }).then(function (text) {
       var line = /^const FILES = (\{.*\});/m.exec(text);
       return line ? JSON.parse(line[1]) : {};
+    }).catch(function () { return {}; });
+  }
+
+  /// `known` is the result of `digests`.
+  function isComplete(address, bytes, known) {
+    var expected = known[address.split(/[?#]/)[0].slice(FOLDER.length)];
+    if (!expected || !self.crypto || !crypto.subtle) return true;
+    return crypto.subtle.digest("SHA-256", bytes).then(function (digest) {
+      var hex = Array.prototype.map.call(new Uint8Array(digest), function (byte) {
+        return ("0" + byte.toString(16)).slice(-2);
+      });
+      return hex.join("") === expected;
     });
   }
 
-  function isComplete(address, bytes) {
-    return digests().then(function (all) {
-      var name = address.split(/[?#]/)[0].slice(new URL("./", document.baseURI).href.length);
-      if (!all[name] || !self.crypto || !crypto.subtle) return true;
-      return crypto.subtle.digest("SHA-256", bytes).then(function (digest) {
-        var hex = Array.prototype.map.call(new Uint8Array(digest), function (byte) {
-          return ("0" + byte.toString(16)).slice(-2);
-        });
-        return hex.join("") === all[name];
-      });
-    }).catch(function () { return true; });
+  /// Returns what is wrong with the response for a file, or an empty string. `getDigests` works like `digests`.
+  function faultOf(address, response, getDigests) {
+    var name = nameOf(address);
+    var type = (response.headers.get("content-type") || "").split(";")[0].trim().toLowerCase();
+    if (response.status === 404) {
+      return "The server has no " + name + ", or does not serve files of that kind (404). " + BUILD_FOLDER;
+    }
+    if (!response.ok) return "The server answers " + response.status + " for " + name + ".";
+    if (type === "text/html") {
+      return response.redirected
+        ? "The server sends " + response.url + " in place of " + name + ". If that is a sign-in page, sign in and reload."
+        : "The server sends a web page in place of " + name + ": the file is missing there. " + BUILD_FOLDER;
+    }
+    if (/\.js$/.test(name) && !SCRIPT_TYPE.test(type)) {
+      return "The server sends " + name + " as “" + (type || "no type") + "”, and browsers refuse to run that. "
+        + "Set up the server to send .js files as text/javascript, or use another server.";
+    }
+    if (/\.css$/.test(name) && type && type !== "text/css") {
+      return "The server sends " + name + " as “" + type + "”, and browsers refuse to use that. "
+        + "Set up the server to send .css files as text/css, or use another server.";
+    }
+    return Promise.all([response.arrayBuffer(), getDigests()]).then(function (found) {
+      return isComplete(address, found[0], found[1]);
+    }).then(function (whole) {
+      return whole ? "" : name + " is incomplete on the server, or was changed there. " + BUILD_FOLDER;
+    });
   }
 
-  /// Returns what is wrong with a file, or an empty string.
-  function look(address) {
+  /// Returns what is wrong with a file on the server, or an empty string. The HTTP cache then has the server's answer.
+  function look(address, mode) {
     var name = nameOf(address);
     var answered = false;
-    return fetch(address, { cache: "no-cache" }).then(function (response) {
+    return fetch(address, { cache: "reload", mode: mode }).then(function (response) {
       answered = true;
-      var type = (response.headers.get("content-type") || "").split(";")[0].trim().toLowerCase();
-      if (response.status === 404) {
-        return "The server has no " + name + ", or does not serve files of that kind (404). " + BUILD_FOLDER;
-      }
-      if (!response.ok) return "The server answers " + response.status + " for " + name + ".";
-      if (type === "text/html") {
-        return response.redirected
-          ? "The server sends " + response.url + " in place of " + name + ". If that is a sign-in page, sign in and reload."
-          : "The server sends a web page in place of " + name + ": the file is missing there. " + BUILD_FOLDER;
-      }
-      if (/\.js$/.test(name) && !SCRIPT_TYPE.test(type)) {
-        return "The server sends " + name + " as “" + (type || "no type") + "”, and browsers refuse to run that. "
-          + "Set up the server to send .js files as text/javascript, or use another server.";
-      }
-      return response.arrayBuffer().then(function (bytes) { return isComplete(address, bytes); }).then(function (whole) {
-        return whole ? "" : name + " is incomplete on the server, or was changed there. " + BUILD_FOLDER;
-      });
+      return faultOf(address, response, digests);
     }).catch(function () {
       if (answered) return "The server stopped while it was sending " + name + ". " + BUILD_FOLDER;
       return fetch(location.href, { cache: "no-store" }).then(function () { return true; }, function () { return false; })
@@ -163,6 +224,53 @@
             : "The server no longer answers. Start it again, then reload.";
         });
     });
+  }
+
+  /// The URL under which the page asks for a file of its build.
+  function addressOf(name) {
+    return FOLDER + name + (HASHED.test(name) ? "" : "?build=" + build);
+  }
+
+  /// A server may allow browsers to cache its errors, and a reload asks it only for the page itself. So this downloads each
+  /// file of the build again whose cached copy is broken. If the server has repaired one of them, the page reloads.
+  function repairCache() {
+    // Browsers don't cache a development build.
+    repair = repair || (build && !wasRepaired ? digests() : Promise.resolve({})).then(function (known) {
+      var names = Object.keys(known).filter(function (name) { return /\.(js|wasm|css)$/.test(name); });
+      return Promise.all(names.map(addressOf).map(function (address) {
+        return fetch(address, { cache: "only-if-cached", mode: "same-origin" }).then(function (cached) {
+          return faultOf(address, cached, function () { return known; });
+        }).then(function (fault) {
+          // A request in the usual mode would get the answer of the page's preload, which came from the cache.
+          return Boolean(fault) && look(address, "same-origin").then(function (faultNow) { return !faultNow && !refused; });
+        }).catch(function () { return false; });
+      }));
+    }).then(function (repaired) {
+      if (repaired.indexOf(true) < 0) return;
+      isReloading = true;
+      history.replaceState({ wasRepaired: true }, "");
+      location.reload();
+    });
+    return repair;
+  }
+
+  /// Some files are needed only later, when a reload would crash the tab's nodes. So the next page repairs the cache at once.
+  function noteBrokenFiles() {
+    try {
+      sessionStorage.setItem(BROKEN_FILES, "1");
+    } catch (error) {
+      console.warn("tabraft: could not note that a file is broken:", error);
+    }
+  }
+
+  function takeNoteOfBrokenFiles() {
+    try {
+      var isNoted = sessionStorage.getItem(BROKEN_FILES) !== null;
+      sessionStorage.removeItem(BROKEN_FILES);
+      return isNoted;
+    } catch (_) {
+      return false;
+    }
   }
 
   /// Returns why intact files don't run.
@@ -190,7 +298,30 @@
     if (location.protocol === "file:") return Promise.resolve(FROM_FILE);
     return names.reduce(function (before, name) {
       return before.then(function (found) { return found || look(new URL(name, document.baseURI).href); });
-    }, Promise.resolve("")).then(function (found) { return found || whyRefused(names, error); });
+    }, Promise.resolve("")).then(function (found) {
+      if (found) noteBrokenFiles();
+      return found || whyRefused(names, error);
+    });
+  }
+
+  /// Shows why files weren't loaded without which the page still works. `addresses` may be a promise.
+  function report(sentence, addresses) {
+    var reported = Promise.resolve(isDownloading && repairCache()).then(function () {
+      return isReloading || Promise.resolve(addresses).then(why).then(function (cause) {
+        if (!hasFailed) notice(sentence + " " + cause);
+      });
+    });
+    if (isDownloading) checks.push(reported);
+  }
+
+  /// Resolves when the style sheets have arrived or were reported, and the page knows whether it has to reload.
+  function checked() {
+    areSheetsBlocking = false;
+    return Promise.all(checks).then(function () {
+      var missing = sheets.filter(lacksRules).map(function (link) { return link.href; });
+      if (missing.length) report(NO_STYLES, missing);
+      return Promise.all(checks);
+    });
   }
 
   /// Returns a script and its imports. If one of them is missing, none of them runs.
@@ -239,7 +370,8 @@
     if (self.origin === "null" && self !== top) return refuse(SANDBOXED, location.href);
     arrived();
     retry.hidden = location.protocol === "file:";
-    isOutdated(names).then(function (outdated) {
+    repairCache().then(function () { return isReloading || isOutdated(names); }).then(function (outdated) {
+      if (isReloading) return;
       if (outdated) return location.reload();
       return why(names, error).then(function (cause) { tell("tabraft did not start. " + cause); });
     });
@@ -252,10 +384,14 @@
   retry.onclick = reload;
   bar.hidden = false;
   advanced();
+  // The load event of a file doesn't bubble.
+  document.addEventListener("load", advanced, true);
+  if (wasRepaired) history.replaceState(null, "");
+  if (takeNoteOfBrokenFiles()) checks.push(repairCache());
 
   self.tabraftLoading = {
-    advanced: advanced, arrived: arrived, explain: explain, failed: failed, look: look, notice: notice, why: why,
-    isReloading: function () { return isReloading; },
+    advanced: advanced, arrived: arrived, checked: checked, explain: explain, failed: failed, look: look, notice: notice,
+    why: why, isReloading: function () { return isReloading; },
   };
 
   if (location.protocol === "file:") refuse(FROM_FILE);
@@ -297,20 +433,26 @@
   function isStart(address) {
     return /^start\b.*\.js$/.test(nameOf(address || ""));
   }
+  function isOwnScript(address) {
+    return address.indexOf(FOLDER) === 0 && /^(clicks|text_size|translation)\b/.test(nameOf(address));
+  }
+  /// Whether this is a style sheet that the page loads on demand. `checked` reports the others together.
+  function isLaterSheet(element) {
+    return element.rel === "stylesheet" && element.href.indexOf(FOLDER) === 0 && sheets.indexOf(element) < 0;
+  }
   document.addEventListener("securitypolicyviolation", function (e) {
     // Ignore refused scripts that hosting services and extensions have added.
     if (e.blockedURI === "wasm-eval") refused = "WebAssembly";
-    else if (e.blockedURI.indexOf(new URL("./", document.baseURI).href) === 0) refused = nameOf(e.blockedURI);
+    else if (e.blockedURI.indexOf(FOLDER) === 0) refused = nameOf(e.blockedURI);
   });
   // The error event of a file that didn't load doesn't bubble, so this listens in the capture phase.
   addEventListener("error", function (e) {
     var address = e.target && e.target.src;
     if (address && isStart(address)) failed([address]);
-    else if (address && /\/experiments\/index\.js/.test(address)) {
-      modulesOf(address).then(why).then(function (cause) {
-        if (!hasFailed) notice("The experiments could not be loaded. " + cause);
-      });
-    } else if (!address && isStart(e.filename)) failed([e.filename], e.error);
+    else if (address && /\/experiments\/index\.js/.test(address)) report("The experiments could not be loaded.", modulesOf(address));
+    else if (address && isOwnScript(address)) report("A script of the page could not be loaded.", [address]);
+    else if (isLaterSheet(e.target)) report(NO_STYLES, [e.target.href]);
+    else if (!address && isStart(e.filename)) failed([e.filename], e.error);
     else trapped(e.error);
   }, true);
   addEventListener("unhandledrejection", function (e) { trapped(e.reason); });

@@ -102,6 +102,7 @@ async function open() {
     // The program reports problems with the browser's storage and workers.
   }
   const [module, { default: start }, roomScript] = await downloads;
+  await tabraftLoading.checked();
   if (tabraftLoading.isReloading()) return;
   tabraftLoading.arrived();
   // A prerendered page may never be shown, so it must not host nodes or hold locks.

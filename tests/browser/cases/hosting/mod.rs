@@ -22,6 +22,10 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, loading::text_and_progress_come_first).quick(),
     // WebKit's driver answers nothing while a page is loading.
     entry!(BOTH, loading::stalled_download).waiting(),
+    // In Firefox, the test gets no report from a page whose style sheets are stalled.
+    entry!(CHROMIUM, loading::stalled_style_sheets).waiting(),
+    entry!(CHROMIUM of BOTH, loading::first_try_after_a_repair),
+    entry!(CHROMIUM, loading::a_later_style_sheet_is_missing),
     entry!(CHROMIUM, service_worker::installable),
     entry!(CHROMIUM of BOTH, static_hosts::another_project_at_the_address).waiting(),
     entry!(BOTH, static_hosts::causes_of_no_start).waiting(),

@@ -1,7 +1,6 @@
 //! When the page is stored for offline use, and how it works without that copy.
 
 use tabraft_browser_tests::prelude::*;
-use tabraft_browser_tests::server::MOUNT;
 
 use super::builds::{Build, until_settled};
 use super::loading::{Stall, begin_visit};
@@ -64,7 +63,7 @@ pub async fn an_installed_page_is_stored(case: &Case) -> Result<()> {
     tab.call("reset", json!([{ "confirm": true }])).await?;
 
     // Safari has no such event, and gives the app a storage of its own.
-    let as_app = "{ const match = matchMedia; matchMedia = (query) => match(query.replace('standalone', 'browser')); }";
+    let as_app = "{ const match = matchMedia; matchMedia = (query) => match(query.replace('(display-mode: standalone)', 'all')); }";
     let script = json!({ "source": as_app });
     tab.cdp("Page.addScriptToEvaluateOnNewDocument", script)
         .await?;
@@ -96,10 +95,12 @@ pub async fn an_unrequested_copy_goes_on(case: &Case) -> Result<()> {
 pub async fn a_tab_loads_while_another_is_killed(case: &Case) -> Result<()> {
     let (_, first) = open_release(case).await?;
     until_settled(&first).await?;
-    let is_installed = "(await navigator.serviceWorker.getRegistrations()).every(({ active }) => active)";
+    let is_installed =
+        "(await navigator.serviceWorker.getRegistrations()).every(({ active }) => active)";
     first.until(is_installed).await?;
     let process = case.browser.renderer_of(&first.window).await?;
-    let stall = Stall::of(&case.server, |path| path == MOUNT);
+    // Only the second tab asks for the page by this name.
+    let stall = Stall::of(&case.server, |path| path.ends_with("/index.html"));
     let kill = async {
         eventually("the second tab's download", SOON, async || {
             ensure!(stall.is_waiting(), "it hasn't begun");
@@ -110,7 +111,8 @@ pub async fn a_tab_loads_while_another_is_killed(case: &Case) -> Result<()> {
         stall.release();
         anyhow::Ok(())
     };
-    let (second, ()) = tokio::try_join!(begin_visit(case, &case.server), kill)?;
+    let visit = begin_visit(case, case.server.page("index.html"));
+    let (second, ()) = tokio::try_join!(visit, kill)?;
     second.ready().await?;
     second.healthy(3).await.map(drop)
 }
