@@ -66,7 +66,7 @@ pub async fn measure(options: &Options, progress: &Progress) -> Result<(Vec<Roun
 
 /// The mean time to move a follower into a new tab, once the tabs before it have loaded.
 async fn new_tab_ms(case: &Case, build: &Path) -> Result<f64> {
-    // With its number, a release has its service worker, as for a visitor.
+    // With its number, a release loads as it does for a visitor.
     case.server.serve_build(build);
     let first = Stage::one_tab(case, 3, Durability::Strict).await?.client;
     first.put("key", "value").await?;

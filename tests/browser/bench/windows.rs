@@ -19,6 +19,11 @@ const SAMPLE: Duration = Duration::from_secs(5);
 /// The name of the row that the README quotes.
 const THREE_WINDOWS: &str = "3 windows";
 
+/// Whether the first tab has done what it does by itself. A baseline that can't store itself on request does so unasked.
+const IS_SETTLED: &str = "!document.querySelector('meta[name=build]').content
+    || performance.getEntriesByType('resource').some(({ name }) => name.includes('/version.js'))
+        && (window.tabraftOfflineCopy || navigator.serviceWorker.controller)";
+
 /// Presses a button, and returns the time until the node has reported from its new host.
 const OPEN: &str = "
     const { cluster, nodes } = await tabraft.status();
@@ -102,8 +107,7 @@ pub async fn measure(options: &Options, progress: &Progress) -> Result<Vec<Row>>
 async fn turn(case: &Case, build: &Path, nodes: usize, place: Place) -> Result<Turn> {
     case.server.serve_build(build);
     let mut tabs = vec![case.open_healthy(nodes, "").await?];
-    // Only a release has a service worker.
-    tabs[0].until("navigator.serviceWorker.controller || !document.querySelector('meta[name=build]').content").await?;
+    tabs[0].until(IS_SETTLED).await?;
     let mut waits = vec![];
     for id in 1..=nodes {
         let before = case.browser.windows().await?;

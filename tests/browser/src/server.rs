@@ -4,10 +4,11 @@
 //! 404 fails the test. Browsers also send data here that must survive when they are killed: a write counts as
 //! acknowledged once this server knows about it.
 //!
-//! The build is served without its number, so browsers don't store it for offline use. Tests of offline use
+//! The build is served without its number, so it can't be stored for offline use. Tests of offline use
 //! serve a [`crate::build`] instead, and switch the server off.
 
 use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
@@ -16,7 +17,7 @@ use anyhow::{Context, Result, ensure};
 use axum::Router;
 use axum::body::Bytes;
 use axum::extract::{self, DefaultBodyLimit, State};
-use axum::http::{HeaderName, StatusCode, Uri, header};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, header};
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::{get, post};
 use serde::Deserialize;
@@ -109,7 +110,7 @@ impl Server {
         })
     }
 
-    /// From now on, serves this build, unmodified.
+    /// From now on, serves this build, unmodified. As on most static servers, browsers can revalidate their cached files.
     pub fn serve_build(&self, folder: &Path) {
         *locked(&self.shared.site) = Site {
             folder: folder.to_owned(),
@@ -320,7 +321,7 @@ async fn serve_script(
     }
 }
 
-async fn serve_file(State(shared): State<Arc<Shared>>, uri: Uri) -> Response {
+async fn serve_file(State(shared): State<Arc<Shared>>, uri: Uri, request: HeaderMap) -> Response {
     let quirk = locked(&shared.quirk).clone();
     if let Some(quirk) = quirk {
         let name = uri.path().strip_prefix(&shared.mount);
@@ -340,7 +341,13 @@ async fn serve_file(State(shared): State<Arc<Shared>>, uri: Uri) -> Response {
         _ => return missing(&shared, &uri),
     };
     let Site { folder, as_it_is } = locked(&shared.site).clone();
-    let Ok(mut bytes) = tokio::fs::read(folder.join(name)).await else {
+    let path = folder.join(name);
+    let tag = entity_tag(&path).filter(|_| as_it_is);
+    let cached = request.get(header::IF_NONE_MATCH);
+    if tag.is_some() && cached == tag.as_ref() {
+        return StatusCode::NOT_MODIFIED.into_response();
+    }
+    let Ok(mut bytes) = tokio::fs::read(path).await else {
         return missing(&shared, &uri);
     };
     if name == "index.html" && !as_it_is {
@@ -355,7 +362,15 @@ async fn serve_file(State(shared): State<Arc<Shared>>, uri: Uri) -> Response {
         bytes = [COLLECTOR.as_bytes(), b"\n", &bytes].concat();
     }
     locked(&shared.heard).served.push(name.to_owned());
-    (headers(name), bytes).into_response()
+    let tag = tag.map(|tag| [(header::ETAG, tag)]);
+    (headers(name), tag, bytes).into_response()
+}
+
+/// An `ETag` that changes when the file is written, or replaced by that of another folder.
+fn entity_tag(path: &Path) -> Option<HeaderValue> {
+    let mut hasher = DefaultHasher::new();
+    (path, path.metadata().ok()?.modified().ok()?).hash(&mut hasher);
+    format!("\"{:x}\"", hasher.finish()).try_into().ok()
 }
 
 /// Responds with a file like an ordinary server.
