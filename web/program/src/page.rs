@@ -2,7 +2,7 @@
 
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::sync::{LazyLock, OnceLock};
 
 use anyhow::{Result, ensure};
 use flate2::read::GzDecoder;
@@ -46,6 +46,17 @@ pub fn ensure_there() -> Result<()> {
 pub fn file(path: &str) -> Option<&'static File> {
     let place = FILES.binary_search_by_key(&path, |it| it.name).ok()?;
     Some(&FILES[place])
+}
+
+/// The build number of these files. A development build has none.
+pub fn build() -> Option<&'static str> {
+    static NUMBER: LazyLock<Option<String>> = LazyLock::new(|| {
+        let page = String::from_utf8(file("index.html")?.content().ok()?).ok()?;
+        let (_, rest) = page.split_once("<meta name=\"build\" content=\"")?;
+        let (number, _) = rest.split_once('"')?;
+        (!number.is_empty()).then(|| number.to_owned())
+    });
+    NUMBER.as_deref()
 }
 
 impl File {

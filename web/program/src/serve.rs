@@ -246,7 +246,8 @@ fn embedded(request: &Request) -> Response {
         return (StatusCode::NOT_FOUND, "There is no such file.").into_response();
     };
     let media_type = media_type(path);
-    let caching = match has_hash(path) {
+    let is_final = has_hash(path) || names_build(request.uri(), page::build());
+    let caching = match is_final {
         true => "max-age=31536000, immutable",
         false => "no-cache",
     };
@@ -311,6 +312,12 @@ fn has_hash(path: &str) -> bool {
     words
         .skip(1)
         .any(|it| it.len() >= 12 && it.chars().all(|c| c.is_ascii_hexdigit()))
+}
+
+/// Whether a URL asks for a file of this build. A tab of another build gets the same file, which its browser must not keep.
+fn names_build(url: &Uri, build: Option<&str>) -> bool {
+    let asked = url.query().and_then(|query| query.strip_prefix("build="));
+    asked.is_some() && asked == build
 }
 
 #[cfg(test)]
@@ -411,5 +418,14 @@ mod tests {
     fn only_files_with_a_hash_are_kept() {
         assert!(has_hash("app-edcd3149542d34ae_bg.wasm") && has_hash("map-def7568196bd429c.css"));
         assert!(!has_hash("index.html") && !has_hash("worker_bg.wasm") && !has_hash("sw.js"));
+    }
+
+    #[test]
+    fn files_of_this_build_are_kept_too() {
+        let is_kept = |url, build| names_build(&Uri::from_static(url), build);
+        assert!(is_kept("/worker.js?build=12ab", Some("12ab")));
+        assert!(!is_kept("/worker.js?build=34cd", Some("12ab")));
+        assert!(!is_kept("/worker.js", Some("12ab")));
+        assert!(!is_kept("/worker.js?build=", None) && !is_kept("/worker.js", None));
     }
 }
