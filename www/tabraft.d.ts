@@ -89,7 +89,7 @@ declare namespace Tabraft {
     transferLeader(id: number, options?: Timed): Promise<void>;
     /** ° Takes a snapshot on this node's disk. Fails with `DAMAGED` if the node already has a damaged snapshot at the same log index. */
     snapshot(id: number, options?: Timed): Promise<{ index: number }>;
-    /** ° The state as a file: with every acknowledged write, as a majority confirms, or that of `node`, even if stopped. */
+    /** ° The state as a file: with every acknowledged write, as a majority confirms, or what can be read of `node`'s, even if it is down. */
     exportSnapshot(options?: Timed & { node?: number }): Promise<NamedBlob>;
     /**
      * ° Makes a new cluster from such a backup. Open it at `url`. `nodes` is 1 to 9, and by default the backup's number of voters. By default, the
@@ -100,8 +100,9 @@ declare namespace Tabraft {
     /**
      * ° If half of the voters or more have lost their data, replaces all nodes by new ones with the newest data that is left, and reloads the tabs.
      * Uncommitted and discarded writes can return. `from` is the id of the node that had this data, 0 if the archive had it, or `null` if none was left.
+     * `index` is the last entry that could be read there. Later writes are lost.
      */
-    continueWithRest(): Promise<{ from: number | null; keys: number; nodes: number[] }>;
+    continueWithRest(): Promise<{ from: number | null; index: number; keys: number; nodes: number[] }>;
     /** ° Verifies all checksums in the archive, and returns its state, or `null` if the cluster has none. */
     archive(): Promise<Archive | null>;
     /** ° Keeps all nodes from reaching the archive, so that their replies wait. Its data stays. */

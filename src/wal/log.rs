@@ -154,6 +154,15 @@ impl Log {
         }
     }
 
+    /// Whether the entries are certain to follow the snapshot at `(index, term)`, even if later records are unknown. An
+    /// entry at the next index isn't enough, because it may have followed an entry that was replaced since.
+    pub(super) fn follows(&self, index: u64, term: u64) -> bool {
+        let is_next = |first: &LogEntry| {
+            first.index - 1 == index && (first.term == term || self.hard_state.commit >= index)
+        };
+        self.term_at(index) == Some(term) || self.entries.first().is_some_and(is_next)
+    }
+
     /// The entries from `index` on. Empty if the log begins after `index` or ends before it.
     pub(super) fn entries_from(&self, index: u64) -> &[LogEntry] {
         let first = self.entries.first().map_or(0, |entry| entry.index);

@@ -28,16 +28,19 @@
 //! - [`first`]: the first batch of every disk
 //! - `log`: rebuilds the log from records
 //! - [`mod@replay`]: recovers a node's state from the tables
+//! - [`remains`]: reads what is left on a damaged disk, for a backup or for new nodes
 //! - [`salvage`]: reads the entries that a dead leader had not sent yet
 
 pub mod first;
 mod log;
 pub mod record;
+pub mod remains;
 pub mod replay;
 pub mod salvage;
 pub mod snapshot;
 
 pub use first::{bootstrap, found, is_untouched, join};
 pub use record::{HardState, Record, WriteBatch};
+pub use remains::{Reach, Remains};
 pub use replay::{Damage, Recovered, Replay, Tables, replay};
 pub use snapshot::Snapshot;

@@ -351,13 +351,13 @@ fn ends(records: &[(u64, Vec<u8>)]) -> Option<(u64, u64)> {
     Some((records.first()?.0, records.last()?.0))
 }
 
-fn apply(store: &mut Store, entry: &LogEntry) {
+pub(super) fn apply(store: &mut Store, entry: &LogEntry) {
     if entry.kind == EntryKind::Normal && !entry.data.is_empty() {
         store.apply(entry.index, entry.term, &entry.data);
     }
 }
 
-fn decode(cluster: ClusterId, at: u64, bytes: &[u8]) -> Result<Snapshot, FrameError> {
+pub(super) fn decode(cluster: ClusterId, at: u64, bytes: &[u8]) -> Result<Snapshot, FrameError> {
     let snapshot = Snapshot::decode(bytes)?;
     let ours = snapshot.cluster == cluster && snapshot.index == at;
     ours.then_some(snapshot).ok_or(FrameError::Contents)

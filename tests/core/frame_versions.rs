@@ -6,7 +6,7 @@ use std::fs;
 
 use model::archive::Head;
 use tabraft::frame::{self, FrameError, Kind, VERSION_OFFSET};
-use tabraft::wal::{Damage, Record, Replay, Snapshot, Tables, bootstrap, replay};
+use tabraft::wal::{Damage, Record, Remains, Replay, Snapshot, Tables, bootstrap, replay};
 use tabraft::wire::Membership;
 use view_model::run::Run;
 
@@ -116,7 +116,10 @@ fn refusal(tables: &Tables) -> Damage {
     if ahead.follow(tables).is_ok() {
         assert_eq!(ahead.finish(tables), replay(CLUSTER, 1, tables));
     }
-    replay(CLUSTER, 1, tables).expect_err("the node has started")
+    let damage = replay(CLUSTER, 1, tables).expect_err("the node has started");
+    let is_newer = matches!(damage, Damage::Newer { .. });
+    assert_eq!(Remains::read(CLUSTER, 1, tables).is_err(), is_newer);
+    damage
 }
 
 fn assert_is_newer(damage: &Damage) {

@@ -25,6 +25,7 @@ mod raftexample;
 mod reads;
 mod relapses;
 mod released;
+mod remains;
 mod replay;
 mod room;
 mod steer;

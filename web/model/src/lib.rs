@@ -38,7 +38,7 @@ pub use self::api::error::ApiError;
 pub use self::api::faults::{
     DiskFault, DiskFaultKind, FaultyLink, Flapping, LinkFault, Place, Stored,
 };
-pub use self::api::files::{Continued, Restored};
+pub use self::api::files::{Continued, DiskData, Rest, Restored};
 pub use self::api::status::{NodeStatus, Progress, Role, State, Status, Traffic};
 pub use self::api::update::{Update, Work, WriteEvent};
 pub use self::recording::entry::{EntryAt, Step};

@@ -208,7 +208,7 @@ impl Run {
                     check(false, "no disk hangs")?
                 }
                 // What follows is a new cluster, which the browser case `lost_majority` covers.
-                Some(Help::Continue(newest)) => {
+                Some(Help::Continue(left)) => {
                     let is_archived =
                         matches!(archive, Some(ArchiveState::Complete | ArchiveState::Broken));
                     check(
@@ -220,7 +220,7 @@ impl Run {
                         "the call would be refused",
                     )?;
                     return check(
-                        summary.claims.contains(&Claim::MajorityLost { newest }),
+                        summary.claims.contains(&Claim::MajorityLost(left)),
                         "there is no warning",
                     );
                 }

@@ -105,13 +105,13 @@ pub async fn counter_reports_losses(case: &Case) -> Result<()> {
 
     tab.call("stop", json!([1])).await?;
     tab.call("wipe", json!([1])).await?;
-    tab.claims("help", "Continue(Some(2))").await?;
+    tab.claims("help", "Continue(Data)").await?;
     tab.press("help").await?;
     hosts(&tab, &[3, 4]).await?;
     tab.ensure_value("count", "1").await?;
     tab.call_each("stop", [3, 4]).await?;
     tab.call_each("wipe", [3, 4]).await?;
-    tab.claims("help", "Continue(None)").await?;
+    tab.claims("help", "Continue(Nothing)").await?;
     let saved = numbers(&tab.claims("counter", "NoMajority").await?)[0];
     let put = tab.call("put", json!(["count3", "1", { "timeoutMs": 200 }]));
     ensure!(put.await.is_err());

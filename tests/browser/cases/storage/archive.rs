@@ -5,7 +5,7 @@ use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::processes;
 use tabraft_browser_tests::runner::number_from;
 use tabraft_browser_tests::storage::databases;
-use view_model::summary::{Absence, Claim};
+use view_model::summary::{Absence, Claim, Left};
 
 use crate::failures::repairs::hosts;
 use crate::header::Header;
@@ -115,8 +115,7 @@ pub async fn archive_fails(case: &Case) -> Result<()> {
     for button in ["archive-inside", "damage-archive", "confirm-archive"] {
         tab.press(button).await?;
     }
-    tab.shows_claim(Claim::MajorityLost { newest: Some(0) })
-        .await?;
+    tab.shows_claim(Claim::MajorityLost(Left::Data)).await?;
     tab.refuses("restoreFromArchive", json!([]), "ARCHIVE_LOST")
         .await?;
     tab.press("help").await?;

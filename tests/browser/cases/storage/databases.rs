@@ -136,7 +136,7 @@ pub async fn cleared_site(case: &Case) -> Result<()> {
             all_failed(it, "FORGOTTEN")
         })
         .await?;
-    tab.claims("help", "Continue(None)").await?;
+    tab.claims("help", "Continue(Nothing)").await?;
     // The page doesn't try to start the old nodes.
     let later = tab.status().await?;
     ensure!(epochs(&later) == epochs(&status));
@@ -295,7 +295,7 @@ pub async fn cleared_during_a_read(case: &Case) -> Result<()> {
     other
         .execute("document.cookie = 'read=; path=/; max-age=0'")
         .await?;
-    tab.claims("help", "Continue(None)").await?;
+    tab.claims("help", "Continue(Nothing)").await?;
     tab.press("help").await?;
     eventually("a new cluster", SOON, async || {
         tab.ensure_absent("gone").await

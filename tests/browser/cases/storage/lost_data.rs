@@ -121,7 +121,7 @@ pub async fn lost_majority(case: &Case) -> Result<()> {
     tab.claims("problem-1", "DAMAGED").await?;
     // The messages leave room for all rows.
     tab.until("the('node-3').getBoundingClientRect().bottom <= the('node-3').closest('.rows').getBoundingClientRect().bottom + 1").await?;
-    tab.claims("help", "Continue(Some(3))").await?;
+    tab.claims("help", "Continue(Data)").await?;
     let client = case.open("main", "&host=none").await?;
     tab.press("help").await?;
     // Both tabs have been reloaded.
@@ -151,7 +151,7 @@ pub async fn lost_majority(case: &Case) -> Result<()> {
         )
         .await?;
     let tab = case.open("main", "").await?;
-    tab.claims("help", "Continue(None)").await?;
+    tab.claims("help", "Continue(Nothing)").await?;
     tab.press("help").await?;
     tab.until("(await tabraft.status()).leader > 6").await?;
     tab.put("a", "2").await?;

@@ -10,6 +10,7 @@ pub mod log_guard;
 pub mod lost_data;
 pub mod newer_data;
 pub mod power_cuts;
+pub mod recovery;
 pub mod released;
 pub mod reset;
 pub mod restoring;
@@ -44,6 +45,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, lost_data::lost_databases),
     entry!(CHROMIUM of BOTH, lost_data::lost_record),
     entry!(CHROMIUM of BOTH, lost_data::lost_majority).quick(),
+    entry!(CHROMIUM, recovery::damaged_disks_are_read).quick(),
+    entry!(CHROMIUM, recovery::a_lost_file_costs_only_its_record),
     entry!(CHROMIUM of ALL, newer_data::newer_disks_are_left_alone).quick(),
     entry!(CHROMIUM, newer_data::flipped_versions_on_disks_are_damage),
     entry!(CHROMIUM, newer_data::newer_disks_get_no_new_identity),

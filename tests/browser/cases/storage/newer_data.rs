@@ -35,7 +35,7 @@ async fn rows(tab: &Tab, database: &str) -> Result<Rows> {
 }
 
 async fn offers_no_repair(tab: &Tab) -> Result<()> {
-    let is_lost = |claim: &Claim| matches!(claim, Claim::MajorityLost { .. });
+    let is_lost = |claim: &Claim| matches!(claim, Claim::MajorityLost(_));
     tab.shows_claims(|claims| !claims.iter().any(is_lost))
         .await?;
     tab.until("the('help').hidden").await

@@ -28,6 +28,8 @@ pub enum Cause {
     CheckFailed,
     /// Another tab is deleting everything.
     Reset,
+    /// This tab has given new nodes a backup, or the data that was left after a loss.
+    NewNodes,
     /// etcd requires this page to sign in.
     SignIn,
     /// The room can't be reached, or has no cluster yet.

@@ -249,16 +249,14 @@ impl Status {
         self.newest_quorum().is_majority(&self.ids(works))
     }
 
-    /// If so many voters have lost their data that the others can never form a majority: those others, the newest first.
+    /// Returns the voters that still have their data, if they are too few for a majority.
     /// This alone decides whether new nodes may take the place of all.
     pub fn survivors(&self) -> Option<Vec<u64>> {
         let quorum = self.newest_quorum();
-        let (lost, mut intact): (Vec<_>, Vec<_>) = quorum
+        let (lost, intact): (Vec<_>, Vec<_>) = quorum
             .voters()
             .into_iter()
             .partition(|id| self.node(*id).is_some_and(NodeStatus::has_lost_its_disk));
-        intact.sort_unstable_by_key(|id| self.node(*id).map(|node| (node.commit, node.id)));
-        intact.reverse();
         (!lost.is_empty() && !quorum.is_majority(&intact)).then_some(intact)
     }
 

@@ -1,7 +1,7 @@
 //! The archive's records and its snapshot. They have the format of a node's disk.
 
 use tabraft::frame::{self, Kind};
-use tabraft::wal::{self, HardState, Record, Snapshot, Tables, WriteBatch};
+use tabraft::wal::{HardState, Record, Remains, Snapshot, Tables, WriteBatch};
 use tabraft::wire::{ClusterId, LogEntry, NodeId};
 
 use super::{ARCHIVE, Head};
@@ -87,14 +87,9 @@ pub fn is_damaged(head: Option<&Head>, tables: &Tables) -> bool {
 }
 
 /// The state up to the first damage. It can lack acknowledged writes.
-pub fn remains(cluster: ClusterId, mut tables: Tables) -> Option<Snapshot> {
-    tables.records.truncate(intact_records(&tables));
-    match wal::replay(cluster, ARCHIVE, &tables) {
-        Ok(recovered) => Some(recovered.committed()),
-        Err(_) => Snapshot::decode(&tables.snapshots.last()?.1)
-            .ok()
-            .filter(|snapshot| snapshot.cluster == cluster),
-    }
+pub fn remains(cluster: ClusterId, tables: Tables) -> Option<Snapshot> {
+    let remains = Remains::read(cluster, ARCHIVE, &tables).ok()?;
+    Some(remains.committed())
 }
 
 fn intact_records(tables: &Tables) -> usize {

@@ -130,6 +130,11 @@ pub mod session {
         of_cluster(cluster) + "error"
     }
 
+    /// What to say about the nodes that have replaced all old ones.
+    pub fn notice(cluster: &str) -> String {
+        of_cluster(cluster) + "notice"
+    }
+
     /// What was typed into a field.
     pub fn draft(field: &str, subject: &str) -> String {
         format!("tabraft.draft.{field}.{subject}")

@@ -12,11 +12,8 @@ use model::cluster::state::ClusterRecord;
 use tabraft::wal::{Tables, WriteBatch};
 
 use super::archive_owner::{self as owner, BROKEN, DAMAGED, HEAD, LAST_ENTRY, VERIFIED};
-use super::rows::{self, Row, bytes_of, key};
-use super::{
-    DiskError, Durability, LOG_STORES, OWNER, SNAPSHOTS, STORES, WAL, clear_all, database_name,
-    put_all,
-};
+use super::rows::{self, key};
+use super::{DiskError, Durability, LOG_STORES, OWNER, STORES, clear_all, database_name, put_all};
 use crate::idb::{self, Connection};
 use crate::registry::record;
 
@@ -96,13 +93,9 @@ impl ArchiveDisk {
         let connection = self.connection().await?;
         let (found, tables) =
             match rows::read_at_once(&connection, Tables::default(), owner::request).await {
-                Err(DiskError::Unreadable(_)) => (
-                    self.look().await?,
-                    Tables {
-                        records: read_each(&connection, WAL).await?,
-                        snapshots: read_each(&connection, SNAPSHOTS).await?,
-                    },
-                ),
+                Err(DiskError::Unreadable(_)) => {
+                    (self.look().await?, rows::read_each(&connection).await?)
+                }
                 read => read?,
             };
         let mut found = unless_broken(found)?;
@@ -189,18 +182,6 @@ impl Storage for ArchiveDisk {
         put_all(&transaction, &batch).map_err(DiskError::from)?;
         Ok(idb::commit(transaction).await?)
     }
-}
-
-/// A large row whose file is gone has no bytes, and so counts as damaged. Reading it aborts its transaction.
-async fn read_each(connection: &Connection, store: &str) -> Result<Vec<Row>, DiskError> {
-    let mut found = Vec::new();
-    for at in rows::keys(connection, store).await? {
-        found.push(match connection.get(store, key(at)).await {
-            Err(DiskError::Unreadable(_)) => (at, Vec::new()),
-            value => (at, bytes_of(value?)),
-        });
-    }
-    Ok(found)
 }
 
 fn unless_broken(found: Owner) -> Result<Owner, DiskError> {

@@ -49,7 +49,7 @@ mod rows;
 pub mod tools;
 
 use read_ahead::{Known, Stamp};
-pub use reader::{DiskReader, is_empty, read_snapshot, read_tables};
+pub use reader::{DiskReader, is_empty, read_snapshot, read_tables, read_what_is_left};
 use rows::{key, whole};
 pub use tools::{corrupt, destroy, wipe};
 

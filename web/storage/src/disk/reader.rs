@@ -230,6 +230,20 @@ pub async fn read_tables(cluster: &str, node: u64) -> Result<Tables, DiskError> 
     }
 }
 
+/// Like [`read_tables`], but a row whose file the browser has lost counts as damaged, and the others are still read.
+///
+/// # Errors
+/// As [`open`](super::open).
+pub async fn read_what_is_left(cluster: &str, node: u64) -> Result<Tables, DiskError> {
+    let Some(reader) = DiskReader::open(cluster, node).await? else {
+        return Ok(Tables::default());
+    };
+    match reader.tables().await {
+        Err(DiskError::Unreadable(_)) => rows::read_each(&reader.connection).await,
+        tables => tables,
+    }
+}
+
 /// How many bytes a node's records and snapshots have together.
 ///
 /// # Errors

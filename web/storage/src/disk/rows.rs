@@ -60,6 +60,25 @@ pub async fn read_at_once<T>(
     ))
 }
 
+/// Reads both tables with one transaction for each row. A large row whose file is gone aborts its transaction. Here it has
+/// no bytes, and so counts as damaged.
+pub async fn read_each(connection: &Connection) -> Result<Tables, DiskError> {
+    let read = async |store| {
+        let mut found = Vec::new();
+        for at in keys(connection, store).await? {
+            found.push(match connection.get(store, key(at)).await {
+                Err(DiskError::Unreadable(_)) => (at, Vec::new()),
+                value => (at, bytes_of(value?)),
+            });
+        }
+        Ok::<_, DiskError>(found)
+    };
+    Ok(Tables {
+        records: read(WAL).await?,
+        snapshots: read(SNAPSHOTS).await?,
+    })
+}
+
 /// Requests the rows after the known ones. The keys of a moment ago only divide them among the requests.
 fn request_rows(
     store: &ObjectStore<'_>,

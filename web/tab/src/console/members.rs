@@ -53,10 +53,12 @@ pub fn install(api: &Api) {
     });
     api.add_for_nodes("continueWithRest", |me, _| async move {
         let continued = me.continue_with_rest().await?;
+        let from = continued.from;
         let nodes: Array = continued.nodes.iter().map(|it| number(*it)).collect();
         object(&[
-            ("from", continued.from.map_or(JsValue::NULL, number)),
-            ("keys", number(continued.keys)),
+            ("from", from.map_or(JsValue::NULL, |disk| number(disk.node))),
+            ("index", number(from.map_or(0, |disk| disk.index))),
+            ("keys", number(from.map_or(0, |disk| disk.keys))),
             ("nodes", nodes.into()),
         ])
     });

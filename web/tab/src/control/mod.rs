@@ -28,6 +28,7 @@ pub mod outcomes;
 pub(crate) mod peers;
 pub mod recent;
 mod replace_all;
+mod rest;
 pub mod settings;
 pub mod snapshots;
 mod store;

@@ -92,14 +92,28 @@ pub fn remember_error(cluster: &str, error: &ApiError) {
 }
 
 pub fn take_error(cluster: &str) -> Option<ApiError> {
-    let storage = web_storage::session()?;
-    let stored = storage.get_item(&session::error(cluster)).ok()??;
-    warn_if_failed(
-        "forget an error",
-        storage.remove_item(&session::error(cluster)),
-    );
+    let stored = take(&session::error(cluster))?;
     let (code, message) = stored.split_once(' ')?;
     Some(ApiError::new(Code::named(code), message))
+}
+
+/// Keeps a sentence about the new nodes for the reloaded page.
+pub fn remember_notice(cluster: &str, notice: &str) {
+    if let Some(storage) = web_storage::session() {
+        let stored = storage.set_item(&session::notice(cluster), notice);
+        warn_if_failed("remember a notice for a reload", stored);
+    }
+}
+
+pub fn take_notice(cluster: &str) -> Option<String> {
+    take(&session::notice(cluster))
+}
+
+fn take(key: &str) -> Option<String> {
+    let storage = web_storage::session()?;
+    let stored = storage.get_item(key).ok()??;
+    warn_if_failed("forget a message", storage.remove_item(key));
+    Some(stored)
 }
 
 fn parse(stored: &str) -> Before {

@@ -23,15 +23,25 @@ const KEPT_FOR: Duration = Duration::from_secs(60);
 /// # Errors
 /// The cluster's, or the reason why the browser doesn't save the file.
 pub async fn save(cluster: Cluster, node: Option<u64>) -> Result<String, ApiError> {
-    let Backup { file, index, keys } = cluster
+    let Backup {
+        file,
+        index,
+        keys,
+        is_cut,
+    } = cluster
         .control()?
         .snapshots
         .export(node, TIMEOUT_MS)
         .await?;
     download(&file.blob, &file.file_name)?;
     let keys = figures::count(keys, "key", "keys");
+    let missing = if is_cut {
+        " The disk is damaged, so later writes may be missing."
+    } else {
+        ""
+    };
     Ok(format!(
-        "Saved as {}: {keys} as of index {index}, {}.",
+        "Saved as {}: {keys} as of index {index}, {}.{missing}",
         file.file_name,
         figures::bytes(file.bytes)
     ))

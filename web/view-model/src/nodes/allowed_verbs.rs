@@ -82,6 +82,8 @@ impl AllowedVerbs {
             _ if !self.member => false,
             Verb::Remove => can_change && (self.voters > 1 || self.learner),
             Verb::Replace => can_change,
+            // A damaged disk may still have a snapshot, and a part of its log.
+            Verb::Save => access.has_tabs && !self.is_wiped,
             _ if self.is_lost => false,
             Verb::Start => !is_hosted,
             Verb::OpenTab => access.has_tabs && self.state != State::Failed,
@@ -90,7 +92,6 @@ impl AllowedVerbs {
             }
             Verb::RepairDisk => is_hosted && self.has_disk_fault,
             Verb::Snapshot => runs,
-            Verb::Save => access.has_tabs,
             Verb::TransferLeader => runs && can_change && !self.learner && self.leader != self.id,
             Verb::Promote => runs && can_change && self.learner,
             Verb::DamageWalLast | Verb::DamageWalMiddle => access.has_disk,

@@ -1,6 +1,6 @@
 //! The parts of a diagnosis that depend on the archive.
 
-use model::archive::{ARCHIVE, ArchiveState, ArchiveStatus, RestoreStep};
+use model::archive::{ArchiveState, ArchiveStatus, RestoreStep};
 use model::{Code, NodeStatus};
 
 use super::facts::Facts;
@@ -17,10 +17,9 @@ impl Facts<'_> {
         if !is_restoring && !archive.is_ahead {
             return None;
         }
-        let newest = self.status.survivors().and_then(|ids| ids.first().copied());
         Some(match self.restoring() {
             Some(summary) => summary.with(Some(Help::Restore), None),
-            None => self.needs_archive(archive, newest),
+            None => self.needs_archive(archive),
         })
     }
 
@@ -59,8 +58,8 @@ impl Facts<'_> {
         }
     }
 
-    /// The nodes can't go on. `newest` is the one with the newest data, if one has any.
-    pub fn needs_archive(&self, archive: &ArchiveStatus, newest: Option<u64>) -> Summary {
+    /// The nodes can't go on.
+    pub fn needs_archive(&self, archive: &ArchiveStatus) -> Summary {
         let mut claims = self.absences();
         claims.extend(
             archive
@@ -70,15 +69,15 @@ impl Facts<'_> {
         claims.push(Claim::Page(Observation::Archive(archive.state)));
         let help = match archive.state {
             ArchiveState::Complete => {
-                claims.extend(newest.map(|_| Claim::Page(Observation::ReplacesAll)));
+                let has_survivors = self.status.survivors().is_some_and(|ids| !ids.is_empty());
+                claims.extend(has_survivors.then_some(Claim::Page(Observation::ReplacesAll)));
                 Help::Restore
             }
             ArchiveState::Broken => Help::RepairArchive,
             ArchiveState::Newer => return Summary::new(Badge::NoQuorum, claims),
             _ => {
-                let newest = newest.or(archive.has_remains.then_some(ARCHIVE));
-                claims.push(Claim::MajorityLost { newest });
-                Help::Continue(newest)
+                claims.push(Claim::MajorityLost(self.left()));
+                Help::Continue(self.left())
             }
         };
         let badge = if archive.is_ahead {

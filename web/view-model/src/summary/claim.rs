@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::nodes::look::failure;
 use crate::text::node_names::{are, name, nodes, with_verb};
-use model::archive::{ARCHIVE, ArchiveState};
+use model::archive::ArchiveState;
 use model::label;
 use model::settings::SlowLinks;
 use model::{ApiError, Code, DiskFaultKind};
@@ -50,10 +50,8 @@ pub enum Claim {
         voters: usize,
         missing: usize,
     },
-    /// Too few voters have their data. `newest` has the most of it.
-    MajorityLost {
-        newest: Option<u64>,
-    },
+    /// Too few voters have their data.
+    MajorityLost(Left),
     /// No voter has working links to a majority.
     Partitioned,
     /// Those that have are behind their voters.
@@ -83,6 +81,14 @@ pub enum Claim {
         ids: Vec<u64>,
     },
     Page(Observation),
+}
+
+/// What new nodes could continue with after the majority was lost.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Left {
+    /// A disk or the archive isn't empty. Only reading them shows which has the most, and how much of a damaged one is intact.
+    Data,
+    Nothing,
 }
 
 /// Why a node doesn't run.
@@ -217,11 +223,10 @@ Absence::Failed(code) => format!(
                 let is = if *running == 1 { "is" } else { "are" };
                 format!("{running} of {voters} voters {is} running. Writes need {missing} more.")
             }
-            Self::MajorityLost { newest: Some(ARCHIVE) } => "New nodes can continue with what is left in the archive. Other committed writes are lost.".to_owned(),
-Self::MajorityLost { newest: Some(id) } => format!(
-                "New nodes can continue with node {id}'s data. Writes that it lacks are lost. Uncommitted and discarded ones can return."
-            ),
-            Self::MajorityLost { newest: None } => {
+            Self::MajorityLost(Left::Data) => {
+                "New nodes can continue with the newest data that can still be read. Writes that it lacks are lost.".to_owned()
+            }
+            Self::MajorityLost(Left::Nothing) => {
                 "New nodes can start empty. All committed writes are lost.".to_owned()
             }
             Self::Partitioned => "Links are cut, so no voter reaches a majority.".to_owned(),

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::facts::Facts;
-use super::{Absence, Badge, Claim, Help, Hint, Observation, Summary};
+use super::{Absence, Badge, Claim, Help, Hint, Left, Observation, Summary};
 use model::{Code, FaultyLink, LinkFault, NodeStatus, Role, State};
 
 /// A learner that is at most this many entries behind counts as up to date.
@@ -75,7 +75,7 @@ impl Facts<'_> {
 
     fn too_few(&self, missing: usize) -> Summary {
         let mut claims = self.absences();
-        let Some(survivors) = self.status.survivors() else {
+        if self.status.survivors().is_none() {
             claims.insert(
                 0,
                 Claim::TooFew {
@@ -86,13 +86,24 @@ impl Facts<'_> {
             );
             claims.extend(self.count_links(LinkFault::is_cut).map(Claim::CutLinks));
             return Summary::new(Badge::NoQuorum, claims).with(self.revive(missing), None);
-        };
-        let newest = survivors.first().copied();
-        if let Some(archive) = self.archive {
-            return self.needs_archive(archive, newest);
         }
-        claims.push(Claim::MajorityLost { newest });
-        Summary::new(Badge::NoQuorum, claims).with(Some(Help::Continue(newest)), None)
+        if let Some(archive) = self.archive {
+            return self.needs_archive(archive);
+        }
+        let left = self.left();
+        claims.push(Claim::MajorityLost(left));
+        Summary::new(Badge::NoQuorum, claims).with(Some(Help::Continue(left)), None)
+    }
+
+    pub fn left(&self) -> Left {
+        let may_have_data =
+            |node: &NodeStatus| node.member && node.problem_code != Some(Code::Forgotten);
+        let is_archived = self.archive.is_some_and(|archive| archive.has_remains);
+        if is_archived || self.status.nodes.iter().any(may_have_data) {
+            Left::Data
+        } else {
+            Left::Nothing
+        }
     }
 
     fn electing(&self) -> Summary {

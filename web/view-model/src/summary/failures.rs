@@ -10,7 +10,7 @@ impl Summary {
         // New nodes must not take the place of one whose data is only too new for this build.
         if status.nodes.iter().any(NodeStatus::has_newer_disk) {
             self.claims
-                .retain(|claim| !matches!(claim, Claim::MajorityLost { .. }));
+                .retain(|claim| !matches!(claim, Claim::MajorityLost(_)));
             self.help
                 .take_if(|help| matches!(help, Help::Continue(_) | Help::Restore));
         }

@@ -9,7 +9,7 @@ mod failures;
 mod links;
 pub mod machines;
 
-pub use self::claim::{Absence, Claim, Hint, Observation};
+pub use self::claim::{Absence, Claim, Hint, Left, Observation};
 use self::facts::Facts;
 use model::archive::ArchiveStatus;
 use model::recording::point::Ending;
@@ -74,8 +74,8 @@ pub enum Help {
     Heal,
     /// Sets the delay and the loss of all links to 0.
     ClearLinks,
-    /// Continues with this node's data, or with none, because too few others have theirs.
-    Continue(Option<u64>),
+    /// Lets new nodes continue with what is left, because too few voters have their data.
+    Continue(Left),
     /// Makes new nodes from the archive.
     Restore,
     RepairArchive,
@@ -102,8 +102,8 @@ impl Help {
             Self::Reload => "Reload the page".to_owned(),
             Self::RepairDisks(Some(id)) => format!("Repair node {id}'s disk"),
             Self::RepairDisks(None) => "Repair the disks".to_owned(),
-            Self::Continue(Some(_)) => "Continue anyway".to_owned(),
-            Self::Continue(None) => "Start empty nodes".to_owned(),
+            Self::Continue(Left::Data) => "Continue anyway".to_owned(),
+            Self::Continue(Left::Nothing) => "Start empty nodes".to_owned(),
         }
     }
 }
@@ -137,7 +137,7 @@ impl Summary {
     /// Leaves out what only a live cluster in tabs can do.
     pub fn without_tabs(mut self) -> Self {
         self.claims
-            .retain(|claim| !matches!(claim, Claim::MajorityLost { .. }));
+            .retain(|claim| !matches!(claim, Claim::MajorityLost(_)));
         self.help = match self.help {
             Some(Help::Reopen(id)) => Some(Help::Start(id)),
             Some(Help::Continue(_)) => None,

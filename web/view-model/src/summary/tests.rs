@@ -231,14 +231,19 @@ fn no_quorum_and_data_lost() {
         &[],
         Badge::NoQuorum,
         text,
-        Some(Help::Continue(None)),
+        Some(Help::Continue(Left::Nothing)),
     );
+
+    // A damaged disk isn't empty.
+    let text = "Nodes 1, 2 and 3 have lost their data. New nodes can continue with the newest data that can still be read. Writes that it lacks are lost.";
+    let status = failed_by(status, Code::Damaged);
+    let help = Some(Help::Continue(Left::Data));
+    check(&status, &[], Badge::NoQuorum, text, help);
 
     // Node 1 is intact and has only run out of space.
     let mut status = failed_by(with(cluster(3), &down), Code::Damaged);
     status.nodes[0].problem_code = Some(Code::StorageFull);
-    let text = "Node 1 has failed: disk is full. Nodes 2 and 3 have lost their data. New nodes can continue with node 1's data. Writes that it lacks are lost. Uncommitted and discarded ones can return.";
-    let help = Some(Help::Continue(Some(1)));
+    let text = "Node 1 has failed: disk is full. Nodes 2 and 3 have lost their data. New nodes can continue with the newest data that can still be read. Writes that it lacks are lost.";
     check(&status, &[], Badge::NoQuorum, text, help);
 }
 
@@ -691,7 +696,6 @@ fn a_leader_that_still_counts_the_old_voters_is_in_no_election() {
 
 #[test]
 fn only_a_complete_archive_is_restored_and_any_loss_is_announced() {
-    use model::archive::ARCHIVE;
     use model::archive::ArchiveState::{Broken, Complete, Damaged, Empty, Incomplete};
 
     let lost = [(1, State::Failed), (2, State::Failed)];
@@ -699,11 +703,11 @@ fn only_a_complete_archive_is_restored_and_any_loss_is_announced() {
         (Complete, false, 2, Help::Restore),
         (Complete, false, 1, Help::Restore),
         (Broken, false, 1, Help::RepairArchive),
-        (Empty, false, 2, Help::Continue(None)),
-        (Incomplete, true, 1, Help::Continue(Some(2))),
-        (Damaged, true, 2, Help::Continue(Some(ARCHIVE))),
+        (Empty, false, 2, Help::Continue(Left::Nothing)),
+        (Incomplete, true, 1, Help::Continue(Left::Data)),
+        (Damaged, true, 2, Help::Continue(Left::Data)),
     ] {
-        let status = failed_by(with(cluster(2), &lost[..lost_disks]), Code::Damaged);
+        let status = failed_by(with(cluster(2), &lost[..lost_disks]), Code::Forgotten);
         let archive = ArchiveStatus {
             state,
             has_remains,
@@ -719,7 +723,7 @@ fn only_a_complete_archive_is_restored_and_any_loss_is_announced() {
         let warns = summary
             .claims
             .iter()
-            .any(|claim| matches!(claim, Claim::MajorityLost { .. }));
+            .any(|claim| matches!(claim, Claim::MajorityLost(_)));
         assert_eq!(
             (summary.help, warns),
             (Some(help), matches!(help, Help::Continue(_)))

@@ -6,7 +6,7 @@ use model::recording::point::Ending;
 use model::{Code, FaultyLink, LinkFault, State, Status};
 use tabraft::wire::{Membership, Report, Role};
 use view_model::history::History;
-use view_model::summary::{self, Absence, Badge, Claim, Faults, Observation};
+use view_model::summary::{self, Absence, Badge, Claim, Faults, Left, Observation};
 
 use crate::ensure;
 use crate::kinds::check_kinds;
@@ -237,7 +237,10 @@ impl Moment<'_> {
                 let real = self.voters().iter().filter(|id| self.runs(**id, |_| true)).count();
                 (running, voters, Some(missing)) == (real, self.voters().len(), self.distance(true))
             },
-            Claim::MajorityLost { newest } => !is_majority(&self.members, is_intact) && newest.is_none_or(is_intact),
+            &Claim::MajorityLost(left) => {
+                let is_empty = |id: &u64| has(id, Code::Forgotten);
+                !is_majority(&self.members, is_intact) && (left == Left::Data || self.voters().iter().all(is_empty))
+            },
             Claim::Partitioned => pairs(LinkFault::is_cut) > 0 && !self.running().any(|node| self.can_win(node, false)),
             Claim::LogsTooOld => pairs(LinkFault::is_cut) > 0 && !self.running().any(|node| self.can_win(node, true)),
             Claim::CutOff { ids, leader } => ids.iter().all(|id| self.is_cut(*id, *leader)),

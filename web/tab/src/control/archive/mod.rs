@@ -6,7 +6,7 @@ use std::cell::{Cell, RefCell};
 
 use browser::clock::ticking_ms;
 use model::archive::{
-    ArchiveState, ArchiveStatus, Owner, Restore, RestoreStatus, RestoreStep, Storage, remains,
+    ArchiveState, ArchiveStatus, Owner, Restore, RestoreStatus, RestoreStep, remains,
 };
 use model::cluster::state::ArchiveRecord;
 use model::protocol::messages::{CommandResult, NodeCall, Reply};
@@ -14,7 +14,6 @@ use model::recording::event::Occurrence;
 use model::{ApiError, Code, Update};
 use storage::disk::DiskError;
 use storage::disk::archive::ArchiveDisk;
-use tabraft::wal::Snapshot;
 
 use super::nodes::Nodes;
 use super::peers::Peers;
@@ -297,18 +296,16 @@ impl Archive {
         self.peers.page.updates.publish(Update::Archive);
     }
 
-    /// What is left in an archive that has lost data. Fails with `NOT_LOST` if it has everything.
-    pub(super) async fn remains(&self) -> Result<Option<Snapshot>, ApiError> {
+    /// Whether the cluster has an archive that has lost data. Fails with `NOT_LOST` if it has everything.
+    pub(super) async fn has_lost_data(&self) -> Result<bool, ApiError> {
         match self.verified_status().await?.map(|status| status.state) {
-            None => Ok(None),
+            None => Ok(false),
             Some(ArchiveState::Complete) => Err(ApiError::new(
                 Code::NotLost,
                 "The archive has every saved write. Restore from it instead.",
             )),
-            Some(_) => Ok(remains(
-                self.peers.connected().await?.identity,
-                self.disk.read().await?.1,
-            )),
+            Some(ArchiveState::Broken) => Err(DiskError::Broken.into()),
+            Some(_) => Ok(true),
         }
     }
 }

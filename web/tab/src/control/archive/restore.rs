@@ -111,7 +111,7 @@ impl Control {
         read_status().await?;
         if !archive.is_needed() {
             peers.refresh().await?;
-            self.newest_state().await?;
+            self.read_disks().await?;
             self.check_majority_lost()?;
             // Now that the archive is needed, this also checks its rows.
             read_status().await?;
@@ -151,7 +151,7 @@ impl Control {
         let may_be_newer =
             |node: &NodeStatus| node.member && !node.is_hosted() && !node.has_lost_its_disk();
         for id in self.status().ids(may_be_newer) {
-            if let Err(error) = self.snapshots.state_on_disk(id).await
+            if let Err(error) = self.snapshots.remains(id).await
                 && error.code == Code::UnreadableCluster
             {
                 let failure = Finding::Failure(id, error.clone());

@@ -1,10 +1,11 @@
 //! Reads a node's state for a backup, from its newest snapshot or its whole disk.
 
 use tabraft::frame::Kind;
-use tabraft::wal::{self, Snapshot};
+use tabraft::wal::{Remains, Snapshot};
 
 use super::Snapshots;
 use browser::deadline::Deadline;
+use model::archive::ARCHIVE;
 use model::cluster::membership::Goal;
 use model::protocol::messages::{CommandResult, NodeCommand};
 use model::{ApiError, Code, State};
@@ -64,51 +65,62 @@ impl Snapshots {
         }
     }
 
-    /// A node's current state, whether it runs or not.
-    pub(crate) async fn state_of_node(
+    /// The committed state of a node, whether it runs or not, or of the [`ARCHIVE`].
+    pub(super) async fn state_of_node(
         self,
         id: u64,
         deadline: Deadline,
-    ) -> Result<Snapshot, ApiError> {
-        self.peers.refresh().await?;
-        self.peers.state().check_listed(id)?;
-        let node = self.peers.state().node(id);
-        match node.state {
-            State::Running => self.state_of_running(id, deadline).await,
-            State::Paused | State::Stopped | State::Failed => self.state_on_disk(id).await,
+    ) -> Result<NodeState, ApiError> {
+        if id != ARCHIVE {
+            self.peers.state().check_listed(id)?;
         }
+        if self.peers.state().node(id).state == State::Running {
+            match self.state_of_running(id, deadline).await {
+                // An older snapshot and the log may still be readable.
+                Err(error) if error.code == Code::Damaged => {}
+                state => return Ok(NodeState::whole(state?)),
+            }
+        }
+        let remains = self.remains(id).await?;
+        Ok(NodeState {
+            is_cut: remains.is_cut,
+            state: remains.committed(),
+        })
     }
 
-    /// The state that a node knows to be committed, read from its disk without its host. Later
-    /// entries may have been discarded by the cluster.
-    pub(crate) async fn state_on_disk(self, id: u64) -> Result<Snapshot, ApiError> {
-        self.read_disk(id, |recovered| recovered.hard_state.commit)
-            .await
-    }
-
-    /// The same after its whole log, whether that is committed or not.
-    pub(crate) async fn state_after_log(self, id: u64) -> Result<Snapshot, ApiError> {
-        self.read_disk(id, |_| u64::MAX).await
-    }
-
-    async fn read_disk(
-        self,
-        id: u64,
-        last_index: fn(&wal::Recovered) -> u64,
-    ) -> Result<Snapshot, ApiError> {
+    /// What can be read from a node's disk, or from the [`ARCHIVE`], without its worker.
+    ///
+    /// # Errors
+    /// `NOTHING_STORED`; `DAMAGED` if no snapshot is intact; `UNREADABLE_CLUSTER`; storage errors.
+    pub(crate) async fn remains(self, id: u64) -> Result<Remains, ApiError> {
         let identity = self.peers.connected().await?.identity;
-        let tables = disk::read_tables(&self.peers.page.name, id).await?;
+        let tables = disk::read_what_is_left(&self.peers.page.name, id).await?;
         if tables.is_empty() {
             return Err(nothing(id));
         }
-        let mut recovered = wal::replay(identity, id, &tables)
+        let remains = Remains::read(identity, id, &tables)
             .map_err(|damage| ApiError::unreadable_disk(id, &damage))?;
-        recovered.hard_state.commit = last_index(&recovered);
-        let state = recovered.committed();
-        if state.is_nothing() {
-            return Err(nothing(id));
+        match &remains.damage {
+            _ if !remains.is_nothing() => Ok(remains),
+            Some(damage) => Err(ApiError::unreadable_disk(id, damage)),
+            None => Err(nothing(id)),
         }
-        Ok(state)
+    }
+}
+
+/// The state that a backup gets.
+pub(super) struct NodeState {
+    pub state: Snapshot,
+    /// Whether damage on the node's disk may hide later writes.
+    pub is_cut: bool,
+}
+
+impl NodeState {
+    pub fn whole(state: Snapshot) -> Self {
+        Self {
+            state,
+            is_cut: false,
+        }
     }
 }
 
@@ -123,8 +135,9 @@ pub(super) fn encode(state: &Snapshot) -> Result<Vec<u8>, ApiError> {
 }
 
 fn nothing(id: u64) -> ApiError {
-    ApiError::new(
-        Code::NothingStored,
-        format!("Node {id} has no state on its disk."),
-    )
+    let sentence = match id {
+        ARCHIVE => "The archive has no data.".to_owned(),
+        id => format!("Node {id} has no state on its disk."),
+    };
+    ApiError::new(Code::NothingStored, sentence)
 }

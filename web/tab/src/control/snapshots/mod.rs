@@ -1,11 +1,12 @@
 //! Takes snapshots, and saves backups.
 //!
 //! `backup.rs` reads the state that is saved, and `restore.rs` makes a new cluster from such a
-//! file. `replace_all.rs` continues with what is left after most nodes have lost their data.
+//! file.
 
 mod backup;
 mod restore;
 
+use self::backup::NodeState;
 pub use self::restore::default_nodes;
 use super::members::Members;
 use super::nodes::Nodes;
@@ -30,6 +31,8 @@ pub struct Backup {
     pub file: Download,
     pub index: u64,
     pub keys: u64,
+    /// Whether damage on the disk that it comes from may hide later writes.
+    pub is_cut: bool,
 }
 
 impl Snapshots {
@@ -41,8 +44,8 @@ impl Snapshots {
     }
 
     /// The state as a file. By default it is the leader's, confirmed by a quorum, so it has every
-    /// acknowledged write. With `node` it is that node's state, whether it runs or not. It lacks
-    /// the [`temporary_keys`] of a measurement.
+    /// acknowledged write. With `node` it is that node's state, whether it runs or not, as far as
+    /// its disk can be read. It lacks the [`temporary_keys`] of a measurement.
     ///
     /// Fails with `NO_QUORUM`, `NOTHING_STORED`, `DAMAGED` or `TIMEOUT`.
     pub async fn export(self, node: Option<u64>, timeout_ms: f64) -> Result<Backup, ApiError> {
@@ -50,11 +53,11 @@ impl Snapshots {
         page.check_offered(page.capabilities.disks, "Saving a backup")?;
         let _work = page.progress.begin("Reading the data");
         self.peers.refresh().await?;
-        let mut state = match node {
+        let NodeState { mut state, is_cut } = match node {
             Some(id) => self.state_of_node(id, deadline).await?,
             None => {
                 self.peers.state().check_quorum("to confirm the state")?;
-                self.state_of_leader(deadline).await?
+                NodeState::whole(self.state_of_leader(deadline).await?)
             }
         };
         temporary_keys::remove(&mut state.store);
@@ -65,6 +68,7 @@ impl Snapshots {
             file,
             index: state.index,
             keys: state.store.len() as u64,
+            is_cut,
         })
     }
 }

@@ -121,6 +121,9 @@ impl TabCluster {
         if let Some(error) = reload::take_error(&page.name) {
             page.notices.add_error(&error);
         }
+        if let Some(notice) = reload::take_notice(&page.name) {
+            page.notices.add(Cause::NewNodes, &notice);
+        }
         follow_record(page, &record);
         if record.is_replaced(1) {
             control.delete_replaced();

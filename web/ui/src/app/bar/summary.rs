@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::state::shown::Shown;
 use model::settings::Settings;
 use tab::kinds::room::server::Room;
-use view_model::summary::{self, Absence, Badge, Claim, Faults, Help, Observation, Summary};
+use view_model::summary::{self, Absence, Badge, Claim, Faults, Help, Left, Observation, Summary};
 
 pub fn follow(
     has_no_cluster: RwSignal<bool>,
@@ -27,8 +27,8 @@ pub fn follow(
         // A simulation can't give old data to new nodes, but it can start empty ones.
         if shown.capabilities.time && matches!(summary.help, Some(Help::Continue(_))) {
             summary = summary.without_tabs();
-            summary.claims.push(Claim::MajorityLost { newest: None });
-            summary.help = Some(Help::Continue(None));
+            summary.claims.push(Claim::MajorityLost(Left::Nothing));
+            summary.help = Some(Help::Continue(Left::Nothing));
             return summary;
         }
         if !shown.capabilities.disks {

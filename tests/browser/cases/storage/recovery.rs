@@ -1,0 +1,55 @@
+//! What is recovered from damaged disks, and what the page advises and asks on the way.
+
+use crate::failures::repairs::hosts;
+use crate::header::Header;
+use model::api::notice::Cause;
+use tabraft_browser_tests::prelude::*;
+
+/// Restores the backup of one node under a new name, and returns its number of keys.
+async fn keys_in_backup(tab: &Tab, node: u64) -> Result<u64> {
+    let restore = "const file = await tabraft.exportSnapshot({ node: args });
+        return (await tabraft.restore(file, { cluster: `of-node-${args}`, nodes: 1 })).keys";
+    tab.eval(restore, json!(node)).await
+}
+
+/// No node can start, but each has a snapshot with all keys.
+pub async fn damaged_disks_are_read(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&revive=manual").await?;
+    for key in ["a", "b", "c"] {
+        tab.put(key, "1").await?;
+    }
+    tab.agreement(3).await?;
+    tab.call_each("snapshot", 1..=3).await?;
+    tab.call_each("crash", 1..=3).await?;
+    for id in 1..=3 {
+        tab.call("corrupt", json!([id, { "where": "middle" }]))
+            .await?;
+        tab.refuses("start", json!([id]), "DAMAGED").await?;
+    }
+    ensure!(keys_in_backup(&tab, 2).await? == 3);
+    tab.claims("help", "Continue(Data)").await?;
+    tab.execute("void tabraft.continueWithRest()").await?;
+    hosts(&tab, &[4, 5, 6]).await?;
+    tab.shows_notices(&[Cause::NewNodes]).await?;
+    tab.ensure_value("c", "1").await
+}
+
+/// Chromium keeps a large record in a file of its own. Without that file, a read of all records fails.
+pub async fn a_lost_file_costs_only_its_record(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "&revive=manual").await?;
+    tab.put("a", "1").await?;
+    tab.call("snapshot", json!([1])).await?;
+    let random = "const parts = Array.from({ length: 8 }, () => crypto.getRandomValues(new Uint8Array(65536)).toBase64());
+        await tabraft.put('large', parts.join(''))";
+    tab.execute(random).await?;
+    tab.call("stop", json!([1])).await?;
+    for folder in std::fs::read_dir(case.browser.profile().join("Default/IndexedDB"))? {
+        let folder = folder?.path();
+        if folder.extension().is_some_and(|ending| ending == "blob") {
+            std::fs::remove_dir_all(folder)?;
+        }
+    }
+    tab.refuses("start", json!([1]), "DAMAGED").await?;
+    ensure!(keys_in_backup(&tab, 1).await? == 1);
+    Ok(())
+}
