@@ -107,6 +107,7 @@ pub async fn counter_reports_losses(case: &Case) -> Result<()> {
     tab.call("wipe", json!([1])).await?;
     tab.claims("help", "Continue(Data)").await?;
     tab.press("help").await?;
+    tab.press("confirm-continue").await?;
     hosts(&tab, &[3, 4]).await?;
     tab.ensure_value("count", "1").await?;
     tab.call_each("stop", [3, 4]).await?;
@@ -116,6 +117,7 @@ pub async fn counter_reports_losses(case: &Case) -> Result<()> {
     let put = tab.call("put", json!(["count3", "1", { "timeoutMs": 200 }]));
     ensure!(put.await.is_err());
     tab.press("help").await?;
+    tab.press("confirm-continue").await?;
     tab.claims("counter", &format!("lost={saved}")).await?;
     tab.says("counter-verdict", &format!("{saved} lost"))
         .await

@@ -119,6 +119,7 @@ pub async fn archive_fails(case: &Case) -> Result<()> {
     tab.refuses("restoreFromArchive", json!([]), "ARCHIVE_LOST")
         .await?;
     tab.press("help").await?;
+    tab.press("confirm-continue").await?;
     hosts(&tab, &[3, 4]).await?;
     tab.ensure_value("x", "2").await?;
     tab.ensure_absent("y").await?;

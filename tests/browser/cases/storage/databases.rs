@@ -141,6 +141,7 @@ pub async fn cleared_site(case: &Case) -> Result<()> {
     let later = tab.status().await?;
     ensure!(epochs(&later) == epochs(&status));
     tab.press("help").await?;
+    tab.press("confirm-continue").await?;
     eventually("a new cluster", SOON, async || {
         let gone = tab.get("gone").await?;
         ensure!(gone.is_none(), "it has the old data");
@@ -297,6 +298,7 @@ pub async fn cleared_during_a_read(case: &Case) -> Result<()> {
         .await?;
     tab.claims("help", "Continue(Nothing)").await?;
     tab.press("help").await?;
+    tab.press("confirm-continue").await?;
     eventually("a new cluster", SOON, async || {
         tab.ensure_absent("gone").await
     })

@@ -124,6 +124,7 @@ pub async fn lost_majority(case: &Case) -> Result<()> {
     tab.claims("help", "Continue(Data)").await?;
     let client = case.open("main", "&host=none").await?;
     tab.press("help").await?;
+    tab.press("confirm-continue").await?;
     // Both tabs have been reloaded.
     for tab in [&tab, &client] {
         eventually("the new nodes", SOON, async || {
@@ -153,6 +154,7 @@ pub async fn lost_majority(case: &Case) -> Result<()> {
     let tab = case.open("main", "").await?;
     tab.claims("help", "Continue(Nothing)").await?;
     tab.press("help").await?;
+    tab.press("confirm-continue").await?;
     tab.until("(await tabraft.status()).leader > 6").await?;
     tab.put("a", "2").await?;
     other.ensure_value("mine", "1").await?;

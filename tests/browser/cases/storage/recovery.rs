@@ -53,3 +53,42 @@ pub async fn a_lost_file_costs_only_its_record(case: &Case) -> Result<()> {
     ensure!(keys_in_backup(&tab, 1).await? == 1);
     Ok(())
 }
+
+/// Each button that can lose writes for good asks first, and offers the backups that can be saved at that moment.
+pub async fn a_loss_is_confirmed_first(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&revive=manual").await?;
+    tab.put("a", "1").await?;
+    tab.agreement(3).await?;
+    for (button, cancel) in [
+        ("restart-cluster", "keep-cluster"),
+        ("open-reset", "reset-keep"),
+    ] {
+        tab.press(button).await?;
+        tab.press("back-up").await?;
+        tab.says("back-up-told", "1 key").await?;
+        tab.picture(&format!("backup-before-{button}")).await?;
+        tab.press(cancel).await?;
+    }
+    tab.call("crash", json!([1, { "wipe": true }])).await?;
+    tab.press("map-open-2").await?;
+    tab.press("wipe-2").await?;
+    tab.until("the('back-up') ?? the('back-up-2')").await?;
+    tab.picture("backup-before-wipe").await?;
+    tab.press("confirm-wipe-2").await?;
+
+    tab.claims("help", "Continue(Data)").await?;
+    tab.press("help").await?;
+    tab.says_all("rest", &["Node 1 has no data", "Node 3 has 1 key"])
+        .await?;
+    tab.until_focused("keep-continue").await?;
+    tab.press("back-up-3").await?;
+    tab.says("back-up-told", "1 key").await?;
+    tab.picture("loss-dialog").await?;
+    tab.press_key(Key::Escape).await?;
+    tab.until_focused("help").await?;
+    hosts(&tab, &[3]).await?;
+    tab.press("help").await?;
+    tab.press("confirm-continue").await?;
+    hosts(&tab, &[4, 5, 6]).await?;
+    tab.ensure_value("a", "1").await
+}

@@ -36,9 +36,9 @@
   const leavesPage = (link) => !!link && !link.download && (link.origin !== origin || link.pathname !== location.pathname);
   /** @param {Element} element */
   const isOffLimits = (element) => !!element.closest(OFF_LIMITS) || leavesPage(element.closest("a"));
-  // Writes may be lost only after the header has warned of it.
+  // Writes may be lost only after the page has asked.
   addEventListener("click", ({ target }) => {
-    if (target === the("help") && claims("help").startsWith("Continue")) localStorage.setItem("was-warned", "yes");
+    if (target === the("confirm-continue")) localStorage.setItem("was-warned", "yes");
   }, true);
   // The page may move between aiming and pressing.
   addEventListener("click", (event) => {
@@ -112,7 +112,7 @@
 
   /** Closes what covers the views, and makes them show the present. */
   const showPresent = () => {
-    for (const button of all(byIds("keys-close", "learn-close", "inside-close", "map-menu-close", "replay-skip", "live", "entry-close", "diagram-newest") + ", .panel .close")) {
+    for (const button of all(byIds("keys-close", "keep-continue", "learn-close", "inside-close", "map-menu-close", "replay-skip", "live", "entry-close", "diagram-newest") + ", .panel .close")) {
       if (isUsable(button)) button.click();
     }
   };

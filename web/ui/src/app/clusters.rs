@@ -8,6 +8,7 @@ use wasm_bindgen::JsCast;
 use crate::cluster::controls::Controls;
 use crate::cluster::controls::actions::Actions;
 use crate::cluster::controls::add_nodes::AddNodes;
+use crate::cluster::controls::backups::Backups;
 use crate::cluster::controls::question::Question;
 use crate::lessons::guide::GuideState;
 use crate::lessons::guide::leave::follow_link;
@@ -133,8 +134,9 @@ fn ClusterActions(
                 " Empty nodes then start in the same tabs, with the same settings and with healed links.",
                 "Empty the cluster",
             ),
-            false => ("", "Delete"),
+            false => (" To save a backup first, open that cluster.", "Delete"),
         };
+        let has_backups = is_own(&name);
         let text = format!("Delete all data of “{name}”?{then}");
         let answer = Callback::new(move |is_confirmed| {
             if is_confirmed {
@@ -143,7 +145,11 @@ fn ClusterActions(
             asked.set(None);
             focus_control(Control::ClusterMenu);
         });
-        view! { <Question text verb hook="cluster" answer /> }
+        view! {
+            <Question text verb hook="cluster" answer>
+                {has_backups.then(|| view! { <Backups controls /> })}
+            </Question>
+        }
     };
     let row = move |(name, nodes): (String, usize)| {
         let (label, hook, about) = (

@@ -78,7 +78,7 @@ pub fn Panels(
             Panel::Etcd if capabilities.disks || capabilities.users => view! { <Moving client work /> }.into_any(),
             Panel::Room if room.is_some() => view! { <RoomPanel client shown /> }.into_any(),
             Panel::Reset if room.is_some() => view! { <RoomReset client /> }.into_any(),
-            Panel::Reset => view! { <Reset client /> }.into_any(),
+            Panel::Reset => view! { <Reset controls /> }.into_any(),
             Panel::Glossary => view! { <Glossary /> }.into_any(),
             Panel::About => view! { <About /> }.into_any(),
             Panel::Settings | Panel::Etcd | Panel::Room => return ().into_any(),

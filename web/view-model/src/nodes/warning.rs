@@ -86,10 +86,16 @@ pub fn snapshot_warning(of: &AllowedVerbs, disk: &DiskPage) -> String {
     }
 }
 
+/// Whether a verb that has a [`warning`] can cost the majority, and so acknowledged writes.
+pub fn risks_majority(verb: Verb, of: &AllowedVerbs) -> bool {
+    !matches!(verb, Verb::Remove | Verb::Replace) && of.is_disk_needed
+}
+
 fn with_lost_majority(text: String, of: &AllowedVerbs) -> String {
     if of.is_disk_needed {
         format!(
-            "{text} Without its disk, the majority is lost for good, and only new nodes can continue."
+            "{text} Without its disk, the majority is lost for good, and only new nodes can continue. \
+             They may lack acknowledged writes."
         )
     } else {
         text

@@ -7,6 +7,7 @@ mod disks;
 pub(crate) mod facts;
 mod failures;
 mod links;
+pub mod loss;
 pub mod machines;
 
 pub use self::claim::{Absence, Claim, Hint, Left, Observation};
@@ -102,8 +103,8 @@ impl Help {
             Self::Reload => "Reload the page".to_owned(),
             Self::RepairDisks(Some(id)) => format!("Repair node {id}'s disk"),
             Self::RepairDisks(None) => "Repair the disks".to_owned(),
-            Self::Continue(Left::Data) => "Continue anyway".to_owned(),
-            Self::Continue(Left::Nothing) => "Start empty nodes".to_owned(),
+            Self::Continue(Left::Data) => "Continue anyway…".to_owned(),
+            Self::Continue(Left::Nothing) => "Start empty nodes…".to_owned(),
         }
     }
 }

@@ -766,3 +766,39 @@ fn injected_faults_of_disks_are_named_and_repaired() {
         Some(Help::Start(3)),
     );
 }
+
+#[test]
+fn the_question_names_the_data_that_stays_and_a_loss_that_is_known() {
+    let mut status = cluster(2);
+    let disk = model::DiskData {
+        node: 2,
+        index: 7,
+        keys: 1,
+        is_cut: true,
+    };
+    let rest = model::Rest {
+        disks: vec![disk],
+        best: Some(disk),
+    };
+    let lines = [
+        "Node 1 has no data that can be read.",
+        "Node 2 has 1 key, as of index 7. Damage may hide later writes.",
+    ];
+    assert_eq!(loss::lines(&rest, &status), lines);
+    status.nodes[0].commit = 7;
+    let question = loss::question(&rest, &status);
+    assert!(question.starts_with("Continue with node 2's data, as of index 7? Acknowledged"));
+    status.nodes[0].commit = 9;
+    assert!(loss::question(&rest, &status).contains("committed up to index 9"));
+}
+
+#[test]
+fn without_a_majority_each_disk_with_data_can_be_saved() {
+    use loss::Source::{self, Cluster, Disk};
+
+    assert_eq!(Source::all(&cluster(3), true), [Cluster]);
+    let down = with(cluster(3), &[(1, State::Failed), (2, State::Failed)]);
+    let mut status = failed_by(down, Code::Damaged);
+    status.nodes[0].problem_code = Some(Code::Forgotten);
+    assert_eq!(Source::all(&status, true), [Disk(2), Disk(3), Disk(0)]);
+}

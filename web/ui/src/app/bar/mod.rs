@@ -11,12 +11,14 @@ use leptos::html;
 use leptos::prelude::*;
 
 use crate::cluster::controls::Controls;
+use crate::cluster::controls::loss::LossDialog;
 use crate::state::shown::Shown;
 use crate::state::shown::as_of::AsOf;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_where_it_is;
 use crate::widgets::time::time_of_day;
-use view_model::summary::{Badge, Claim, Help, Summary};
+use model::Rest;
+use view_model::summary::{Badge, Claim, Help, Left, Summary};
 
 /// A sentence is announced only after it has stayed the same for this long. Otherwise one election
 /// would be announced as five changes.
@@ -162,10 +164,22 @@ pub fn Remedy(
         }
         button.set_hidden(idle);
     });
-    let act = move |_| {
-        if let Some(help) = help.get_untracked() {
-            controls.help(action, help);
-        }
+    // The data that is left, while the visitor is asked whether new nodes should continue with it.
+    let asked = RwSignal::new(None::<Rest>);
+    let act = move |_| match help.get_untracked() {
+        Some(Help::Continue(_)) => controls.ask_about_rest(action, asked),
+        Some(help) => controls.help(action, help),
+        None => {}
+    };
+    let dialog = move |rest: Rest| {
+        let left = rest.best.map_or(Left::Nothing, |_| Left::Data);
+        let answer = Callback::new(move |is_confirmed| {
+            asked.set(None);
+            if is_confirmed {
+                controls.help(action, Help::Continue(left));
+            }
+        });
+        view! { <LossDialog controls rest answer /> }
     };
     let claims = move || help.get().map(|help| format!("{help:?}"));
     let label = move || help.get().map(Help::label).unwrap_or_default();
@@ -180,6 +194,7 @@ pub fn Remedy(
         >
             {label}
         </button>
+        {move || asked.get().map(dialog)}
     }
 }
 

@@ -11,6 +11,7 @@ use view_model::logs::command::entry_text;
 use view_model::text::figures::{bytes, count, grouped};
 
 use super::Controls;
+use super::backups::Backups;
 use super::question::Question;
 use crate::state::live::archive::RECORDS;
 use crate::widgets::action::{ActionMessage, ActionStatus};
@@ -309,7 +310,13 @@ fn Destroy(controls: Controls, action: ActionStatus) -> impl IntoView {
                 destroy(harm);
             }
         });
-        view! { <Question text=Signal::derive(move || format!("{what} {}", then())) verb hook="archive" answer /> }
+        view! {
+            <Question text=Signal::derive(move || format!("{what} {}", then())) verb hook="archive" answer>
+                <Show when=move || controls.needs_restore()>
+                    <Backups controls />
+                </Show>
+            </Question>
+        }
     };
     view! {
         <div class="acts">

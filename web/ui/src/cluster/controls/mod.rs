@@ -9,6 +9,7 @@
 //! - [`link_buttons`] and [`link_list`] change single links; [`sides`] separates
 //!   nodes. [`actions`] runs what a menu offers, and closes the menu.
 //! - [`snapshot`] takes snapshots and compacts logs. [`archive`] lists, breaks and wipes the archive.
+//! - [`loss`] asks before new nodes replace all old ones. [`backups`] offers backups in such questions.
 //! - [`configure`] changes settings. [`stop_time`] leads to a simulated copy.
 //! - [`read_target`] chooses the node to ask, and [`simulation`] changes the single events of a
 //!   simulated cluster.
@@ -16,11 +17,13 @@
 pub mod actions;
 pub mod add_nodes;
 pub mod archive;
+pub mod backups;
 pub mod card_buttons;
 pub mod close_tab;
 pub mod configure;
 pub mod link_buttons;
 pub mod link_list;
+pub mod loss;
 pub mod node_menu;
 pub mod question;
 pub mod read_target;
@@ -43,7 +46,7 @@ use model::recording::event::EventCode;
 use model::settings::Settings;
 use model::settings::activity::{Activity, Kind};
 use model::settings::layers::Differences;
-use model::{ApiError, Change, FaultyLink, LinkFault};
+use model::{ApiError, Change, FaultyLink, LinkFault, Work};
 use tab::page::address::{self, for_host};
 use view_model::history::moment::PRESENT;
 use view_model::map::ways::Ways;
@@ -62,6 +65,8 @@ pub struct Controls {
     pub editable: RwSignal<Settings>,
     pub differences: RwSignal<Differences>,
     pub activities: RwSignal<Vec<Activity>>,
+    /// The long operation that is in progress.
+    pub work: RwSignal<Option<Work>>,
     /// Is set to the node that the write in the form should go to now.
     pub put_at: RwSignal<Option<u64>>,
     /// The write that is in the form, such as "city = Oslo". The form sets it, and a node's menu shows it.
@@ -86,6 +91,7 @@ impl Controls {
             editable: reports.editable,
             differences: reports.differences,
             activities: reports.activities,
+            work: reports.work,
             put_at: RwSignal::new(None),
             typed_write: RwSignal::new(None),
         }

@@ -13,12 +13,16 @@ pub fn Question(
     verb: &'static str,
     #[prop(into)] hook: String,
     answer: Callback<bool>,
+    /// What stands between the question and its answers, such as an offer of backups.
+    #[prop(optional)]
+    children: Option<Children>,
 ) -> impl IntoView {
     let keep = NodeRef::<html::Button>::new();
     Effect::new(move |_| focus(keep.get().as_ref()));
     view! {
         <div class="question" role="group" aria-labelledby="asked" on:keydown=on_escape(move || answer.run(false))>
             <p id="asked">{text}</p>
+            {children.map(|children| children())}
             <div class="acts">
                 <button
                     class="danger"

@@ -5,7 +5,8 @@ use leptos::prelude::*;
 use leptos::web_sys::HtmlDialogElement;
 use leptos::{ev, html};
 
-use crate::state::live::Client;
+use crate::cluster::controls::Controls;
+use crate::cluster::controls::backups::Backups;
 use crate::state::navigation::Navigation;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus;
@@ -14,7 +15,8 @@ use view_model::navigation::panel::Panel;
 use view_model::reset::{head, lines, more};
 
 #[component]
-pub fn Reset(client: Client) -> impl IntoView {
+pub fn Reset(controls: Controls) -> impl IntoView {
+    let client = controls.client;
     let navigation = Navigation::get();
     let action = ActionStatus::keeping();
     let asked = RwSignal::new(None::<Kept>);
@@ -31,7 +33,7 @@ pub fn Reset(client: Client) -> impl IntoView {
     view! {
         <div class="part">
             <p>"This deletes everything that tabraft keeps in this browser, for all clusters."</p>
-            {move || asked.get().map(|kept| view! { <Question client kept action close /> })}
+            {move || asked.get().map(|kept| view! { <Question controls kept action close /> })}
             <ActionMessage action hook="reset-told" />
         </div>
     }
@@ -39,7 +41,7 @@ pub fn Reset(client: Client) -> impl IntoView {
 
 #[component]
 fn Question(
-    client: Client,
+    controls: Controls,
     kept: Kept,
     action: ActionStatus,
     close: impl Fn() + Copy + Send + 'static,
@@ -47,7 +49,7 @@ fn Question(
     let keep = NodeRef::<html::Button>::new();
     Effect::new(move |_| focus(keep.get().as_ref()));
     let confirm = move |_| {
-        let cluster = client.cluster();
+        let cluster = controls.client.cluster();
         // Each tab shows the result on its own reset screen.
         action.run_anyway(async move { cluster.reset.delete_all().await.map(|_| String::new()) });
     };
@@ -58,6 +60,7 @@ fn Question(
             <ul class="lost" data-testid="reset-list">
                 {lines.into_iter().map(|line| view! { <li>{line}</li> }).collect_view()}
             </ul>
+            <Backups controls />
             <div class="acts">
                 <button class="danger" type="button" data-testid="reset-confirm" on:click=confirm>
                     "Delete everything"

@@ -22,6 +22,7 @@ use self::partition::PartitionForm;
 use self::state::NodeFields;
 use super::NodeControls;
 use super::actions::Actions;
+use super::backups::Backups;
 use super::question::Question;
 use super::sides::SideChange;
 use crate::widgets::action::ActionMessage;
@@ -37,7 +38,7 @@ use view_model::navigation::open::Menu;
 use view_model::nodes::menu::submenu::Submenu;
 use view_model::nodes::menu::{Action, Group, LessonLink, MenuFacts, role_and_term};
 use view_model::nodes::verb::Verb;
-use view_model::nodes::warning::{snapshot_warning, warning};
+use view_model::nodes::warning::{risks_majority, snapshot_warning, warning};
 use view_model::paper::figure2;
 use view_model::partition::sides;
 
@@ -230,7 +231,13 @@ fn Confirmation(menu: OpenMenu, verb: Verb) -> impl IntoView {
         }
     });
     let hook = Control::of_verb(verb, menu.node.id).test_id();
-    view! { <Question text verb=verb.short_label() hook answer /> }
+    view! {
+        <Question text verb=verb.short_label() hook answer>
+            <Show when=move || risks_majority(verb, &menu.node.allowed.read())>
+                <Backups controls=menu.node.controls />
+            </Show>
+        </Question>
+    }
 }
 
 /// Reads a node's whole disk, and again after each new snapshot. It is `None` until then, or if it can't be read.
