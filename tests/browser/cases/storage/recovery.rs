@@ -92,3 +92,27 @@ pub async fn a_loss_is_confirmed_first(case: &Case) -> Result<()> {
     hosts(&tab, &[4, 5, 6]).await?;
     tab.ensure_value("a", "1").await
 }
+
+/// Two of three disks are damaged while their nodes run. The advice never restarts a node that the majority needs.
+pub async fn advice_keeps_the_majority(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.put("a", "1").await?;
+    tab.agreement(3).await?;
+    tab.call("corrupt", json!([1])).await?;
+    tab.claims("help", "CrashAndStart(1)").await?;
+    tab.press("map-open-2").await?;
+    tab.press("damage-wal-2").await?;
+    tab.says("map-menu", "the majority is lost").await?;
+    tab.picture("second-corruption").await?;
+    tab.press("confirm-damage-wal-2").await?;
+    tab.says("sentence", "nodes 1 and 2").await?;
+    // An impatient visitor presses each new advice in the moment in which it appears.
+    let press_at_once = "const button = document.querySelector('[data-testid=help]');
+        const press = () => button.dataset.claims?.match(/^(CrashAndStart|Replace)/) && button.click();
+        new MutationObserver(press).observe(button, { attributeFilter: ['data-claims'] });
+        press()";
+    tab.execute(press_at_once).await?;
+    tab.sees("two new voters", |status| Ok(status.voters()? == [3, 4, 5]))
+        .await?;
+    tab.ensure_value("a", "1").await
+}

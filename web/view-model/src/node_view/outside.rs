@@ -6,11 +6,13 @@ use crate::text::node_names::{nodes, with_verb};
 use model::cluster::windows::{NODES, WindowStatus};
 use model::{Code, FaultyLink, Role, State, Status};
 
-/// The node that gets the next window. Those that are down come first.
+/// The node that gets the next window. Those that are down come first. A move restarts a node, so one with a damaged
+/// disk stays where it is.
 pub fn next_window(status: &Status, windows: &WindowStatus) -> Option<u64> {
     let members = || status.nodes.iter().filter(|node| node.member);
-    let without =
-        members().filter(|node| !windows.open.contains(&node.id) && node.state != State::Failed);
+    let without = members()
+        .filter(|node| !windows.open.contains(&node.id))
+        .filter(|node| node.state != State::Failed && !node.as_of.has_unread_damage);
     let next = without.min_by_key(|node| node.is_hosted())?;
     NODES.contains(&members().count()).then_some(next.id)
 }

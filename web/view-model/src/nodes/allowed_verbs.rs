@@ -25,6 +25,8 @@ pub struct AllowedVerbs {
     pub voters: usize,
     /// Whether the other voters that have their disks are too few for a majority.
     pub is_disk_needed: bool,
+    /// The other voters whose disks were damaged, if the majority needs either this node's disk or some of theirs.
+    pub damaged_others: Vec<u64>,
     /// Whether the node acts as leader, even if another node leads a later term.
     pub(super) acts_as_leader: bool,
     access: Access,
@@ -45,6 +47,15 @@ impl AllowedVerbs {
         let (node, newest) = (status.node(id).unwrap_or(&unknown), status.newest());
         let quorum = status.newest_quorum();
         let other_disks = status.ids(|other| other.id != id && !other.has_lost_its_disk());
+        let is_damaged =
+            |other: &NodeStatus| other.as_of.is_damaged || other.as_of.has_unread_damage;
+        let (mut damaged_others, sound): (Vec<u64>, Vec<u64>) = other_disks
+            .iter()
+            .filter(|other| quorum.contains(**other))
+            .partition(|other| status.node(**other).is_some_and(is_damaged));
+        if !quorum.contains(id) || quorum.is_majority(&sound) {
+            damaged_others.clear();
+        }
         Self {
             id,
             member: node.member,
@@ -52,6 +63,7 @@ impl AllowedVerbs {
             leader: status.leader,
             voters: newest.map_or(status.nodes.len(), |node| node.voters.len()),
             is_disk_needed: quorum.contains(id) && !quorum.is_majority(&other_disks),
+            damaged_others,
             acts_as_leader: node.is_hosted() && node.role == Role::Leader,
             access,
             state: node.state,

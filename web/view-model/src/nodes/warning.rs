@@ -3,6 +3,7 @@
 use super::allowed_verbs::AllowedVerbs;
 use super::verb::Verb;
 use crate::text::figures::grouped;
+use crate::text::node_names::with_verb;
 use model::label;
 use model::worker::inside::DiskPage;
 use tabraft::wire::Quorum;
@@ -88,7 +89,8 @@ pub fn snapshot_warning(of: &AllowedVerbs, disk: &DiskPage) -> String {
 
 /// Whether a verb that has a [`warning`] can cost the majority, and so acknowledged writes.
 pub fn risks_majority(verb: Verb, of: &AllowedVerbs) -> bool {
-    !matches!(verb, Verb::Remove | Verb::Replace) && of.is_disk_needed
+    !matches!(verb, Verb::Remove | Verb::Replace)
+        && (of.is_disk_needed || !of.damaged_others.is_empty())
 }
 
 fn with_lost_majority(text: String, of: &AllowedVerbs) -> String {
@@ -96,6 +98,16 @@ fn with_lost_majority(text: String, of: &AllowedVerbs) -> String {
         format!(
             "{text} Without its disk, the majority is lost for good, and only new nodes can continue. \
              They may lack acknowledged writes."
+        )
+    } else if !of.damaged_others.is_empty() {
+        format!(
+            "{text} {}. If none of these nodes can start again, the majority is lost for good. Only new nodes can then \
+             continue, and they may lack acknowledged writes.",
+            with_verb(
+                &of.damaged_others,
+                "already has a damaged disk",
+                "already have damaged disks"
+            )
         )
     } else {
         text

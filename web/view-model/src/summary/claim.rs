@@ -155,6 +155,8 @@ pub enum Observation {
     },
     UnreadDamage {
         ids: Vec<u64>,
+        /// Whether the other voters that have their disks are too few for a majority.
+        is_needed: bool,
     },
     /// What a failed node has reported: the cause and, if one is known, the repair.
     Failure {
@@ -287,8 +289,13 @@ impl Observation {
                     "will fail their next write.",
                 ),
             },
-            Self::UnreadDamage { ids } => {
-                disks(ids, "was", "were") + " damaged. A node checks its disk when it starts."
+            Self::UnreadDamage { ids, is_needed } => {
+                let then = match (is_needed, ids.len()) {
+                    (false, _) => "A node checks its disk when it starts.",
+                    (true, 1) => "If that node stops, the majority may be lost for good.",
+                    (true, _) => "If those nodes stop, the majority may be lost for good.",
+                };
+                format!("{} damaged. {then}", disks(ids, "was", "were"))
             }
             Self::Failure { problem, .. } => shortened(problem, PROBLEM_SHOWN),
             Self::TooFewDisks => {

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use super::facts::Facts;
 use super::{Badge, Claim, Help, Observation, Summary};
-use model::{DiskFaultKind, Status};
+use model::{DiskFaultKind, NodeStatus, Status};
 
 impl Summary {
     pub(super) fn add_disk_faults(&mut self, status: &Status) {
@@ -33,7 +34,11 @@ impl Summary {
         let faults = faulty
             .into_iter()
             .map(|(kind, ids)| Observation::DiskFault { ids, kind });
-        let damage = (!damaged.is_empty()).then_some(Observation::UnreadDamage { ids: damaged });
+        let others = status.ids(|node| !node.has_lost_its_disk() && !damaged.contains(&node.id));
+        let damage = (!damaged.is_empty()).then(|| Observation::UnreadDamage {
+            ids: damaged,
+            is_needed: !status.newest_quorum().is_majority(&others),
+        });
         self.claims.extend(faults.chain(damage).map(Claim::Page));
         if self.badge == Badge::Healthy {
             self.badge = Badge::Degraded;
@@ -47,5 +52,31 @@ impl Summary {
         if self.help.is_none() || comes_first {
             self.help = Some(repair);
         }
+    }
+}
+
+impl Facts<'_> {
+    /// A node with a damaged disk works only until it restarts. If the majority needs it, it is replaced instead, while
+    /// it still runs. That must wait until all members run, and an earlier replacement has ended.
+    pub fn sparing_majority(&self, help: Help) -> Option<Help> {
+        let Help::CrashAndStart(id) = help else {
+            return Some(help);
+        };
+        let node = self.status.node(id);
+        let is_damaged = node.is_some_and(|node| node.as_of.has_unread_damage);
+        let others = self.running_ids(|node| node.id != id);
+        // A voter that hasn't applied a promotion yet doesn't count the new voter.
+        let can_do_without =
+            |voter: &&NodeStatus| self.status.quorum_of(voter.id).is_majority(&others);
+        if !is_damaged || self.running.iter().all(can_do_without) {
+            return Some(help);
+        }
+        let is_settled =
+            |voter: &&NodeStatus| voter.learners.is_empty() && voter.outgoing.is_empty();
+        let can_replace = self.leader().is_some()
+            && self.absent.is_empty()
+            && self.running.len() > 1
+            && self.running.iter().all(is_settled);
+        can_replace.then_some(Help::Replace(id))
     }
 }

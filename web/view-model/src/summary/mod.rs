@@ -69,7 +69,7 @@ pub enum Help {
     OpenWindow(u64),
     /// Makes a running node open and read its disk again.
     CrashAndStart(u64),
-    /// Adds a new node in place of one that has lost its data.
+    /// Adds a new node in place of one whose data is lost or damaged.
     Replace(u64),
     Resume(u64),
     Heal,
@@ -195,6 +195,7 @@ pub fn diagnose(status: &Status, faults: &Faults<'_>) -> Summary {
     }
     summary.add_failure(status);
     summary.add_disk_faults(status);
+    summary.help = summary.help.and_then(|help| facts.sparing_majority(help));
     summary
 }
 

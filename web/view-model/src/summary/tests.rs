@@ -802,3 +802,47 @@ fn without_a_majority_each_disk_with_data_can_be_saved() {
     status.nodes[0].problem_code = Some(Code::Forgotten);
     assert_eq!(Source::all(&status, true), [Disk(2), Disk(3), Disk(0)]);
 }
+
+#[test]
+fn a_damaged_node_that_the_majority_needs_is_not_restarted() {
+    let damaged = |mut status: Status, ids: &[usize]| {
+        for id in ids {
+            status.nodes[id - 1].as_of.has_unread_damage = true;
+        }
+        status
+    };
+    let help = |status: &Status| summary(status, &[]).help;
+    let text = "Node 2 leads in term 5. The disks of nodes 1 and 2 were damaged. If those nodes stop, the majority may be lost for good.";
+    let both = damaged(cluster(3), &[1, 2]);
+    check(
+        &both,
+        &[],
+        Badge::Degraded,
+        text,
+        Some(Help::CrashAndStart(1)),
+    );
+
+    // Node 4 has replaced node 1, but is still a learner.
+    let mut status = damaged(with(cluster(4), &[(1, State::Stopped)]), &[2]);
+    status.nodes[0].member = false;
+    for node in &mut status.nodes {
+        (node.voters, node.learners) = (vec![2, 3], vec![4]);
+    }
+    assert_eq!(help(&status), None);
+    // Node 3 is the last to learn of its promotion.
+    for (id, advice) in [(2, None), (4, None), (3, Some(Help::CrashAndStart(2)))] {
+        let node = &mut status.nodes[id - 1];
+        (node.voters, node.learners, node.applied) = (vec![2, 3, 4], Vec::new(), 9);
+        assert_eq!(help(&status), advice, "after node {id}");
+    }
+
+    let mut pair = damaged(cluster(2), &[1]);
+    assert_eq!(help(&pair), Some(Help::Replace(1)));
+    pair.nodes[0].problem_code = Some(Code::StorageStuck);
+    assert_eq!(help(&pair), Some(Help::Replace(1)));
+    assert_eq!(help(&damaged(cluster(1), &[1])), None);
+
+    // A move into a window is a restart too.
+    let next = crate::node_view::outside::next_window(&both, &Default::default());
+    assert_eq!(next, Some(3));
+}

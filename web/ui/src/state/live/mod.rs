@@ -201,11 +201,18 @@ impl Live {
         )
     }
 
-    /// The status, in which a member with an erased disk has already failed, although it hasn't tried to start yet.
+    /// The status, in which a member with an erased disk has already failed, although it hasn't tried to start yet. It also says
+    /// which disks were damaged, which only the recording knows.
     pub fn status_with_wiped(self) -> Status {
         self.recorded.track();
         let mut status = self.status.get();
         status.mark_wiped(|id| self.history.read_value().is_wiped(id, PRESENT));
+        let present = self.present.read();
+        for node in &mut status.nodes {
+            node.as_of = present
+                .node(node.id)
+                .map_or(node.as_of, |known| known.as_of);
+        }
         status
     }
 

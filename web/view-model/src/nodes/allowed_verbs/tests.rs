@@ -79,3 +79,31 @@ fn a_disk_from_a_newer_build_can_only_be_tried_again() {
     };
     assert_eq!(offered(1, fail), [Start]);
 }
+
+#[test]
+fn a_warning_counts_damage_that_no_node_has_noticed_yet() {
+    use crate::nodes::warning::{risks_majority, warning};
+
+    let access = Access {
+        has_tabs: true,
+        has_disk: true,
+        can_wipe: true,
+        can_change_members: true,
+    };
+    let mut status = cluster();
+    for node in &mut status.nodes {
+        (node.voters, node.learners) = (vec![1, 2, 3], Vec::new());
+    }
+    let warns = |status: &Status, id| {
+        let allowed = AllowedVerbs::new(status, id, access);
+        let text = warning(DamageWalLast, &allowed).unwrap();
+        assert_eq!(
+            text.contains("majority"),
+            risks_majority(DamageWalLast, &allowed)
+        );
+        text.contains("Node 1 already has a damaged disk")
+    };
+    assert!(!warns(&status, 2));
+    status.nodes[0].as_of.has_unread_damage = true;
+    assert!(warns(&status, 2) && !warns(&status, 1));
+}
