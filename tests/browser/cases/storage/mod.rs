@@ -26,6 +26,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, restoring::a_backup_keeps_its_size),
     entry!(CHROMIUM, restoring::restore_is_pressed_again),
     entry!(CHROMIUM, restoring::a_backup_replaces_an_empty_cluster),
+    entry!(CHROMIUM, restoring::a_larger_backup_fills_a_spread_cluster),
     entry!(CHROMIUM, restoring::a_backup_has_no_temporary_keys),
     entry!(CHROMIUM, eviction::a_restored_backup_is_kept),
     entry!(CHROMIUM, eviction::data_from_the_archive_is_kept),

@@ -1,5 +1,8 @@
 //! What a backup contains, and what the form *Restore* does with it.
 
+use crate::failures::repairs::hosts;
+use crate::header::Header;
+use model::api::notice::Cause;
 use tabraft_browser_tests::prelude::*;
 
 /// Saves a backup of the tab's cluster in the case's folder, and chooses it in the form of the tab `form`.
@@ -91,4 +94,21 @@ pub async fn a_backup_has_no_temporary_keys(case: &Case) -> Result<()> {
     let keys: u64 = tab.query(back_up).await?;
     ensure!(keys == 1, "the backup has {keys} keys");
     Ok(())
+}
+
+pub async fn a_larger_backup_fills_a_spread_cluster(case: &Case) -> Result<()> {
+    let five = case.open("five", "&nodes=5").await?;
+    five.put("a", "1").await?;
+    let [one, two, three] = case.open_three("main", "").await?;
+    choose_backup(case, &five, &one).await?;
+    five.close().await?;
+    one.fill("restore-name", &one.status().await?.cluster)
+        .await?;
+    one.press("restore-go").await?;
+    hosts(&one, &[1, 4]).await?;
+    hosts(&two, &[2, 5]).await?;
+    hosts(&three, &[3]).await?;
+    one.healthy(5).await?;
+    one.shows_notices(&[Cause::NewNodes]).await?;
+    one.ensure_value("a", "1").await
 }

@@ -1,7 +1,7 @@
 //! Lets new nodes take the place of all old ones, in the same tabs. Other clusters aren't affected.
 //!
 //! The tab that does it holds a lock, and tells the others. Each ends its nodes, waits for the lock, and reloads with the
-//! new nodes in the positions of its old ones. If the first tab dies, they reload with the nodes that the record has then.
+//! new nodes in the positions of its old ones. Any further new nodes are dealt out to the same positions, in turn. If the first tab dies, they reload with the nodes that the record has then.
 
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
@@ -85,8 +85,8 @@ impl Control {
             drop(lock::acquire(&names::replacing_lock(&page.name), Mode::Shared).await);
             // If it can't be read, the reloaded page says why.
             if let Ok(Some(record)) = registry::find(&page.name).await {
-                let new_ids = |ids: &[u64]| {
-                    let pairs = old.iter().zip(&record.members);
+                let in_place_of = |ids: &[u64], new: &[u64]| {
+                    let pairs = old.iter().cycle().zip(new);
                     Vec::from_iter(
                         pairs
                             .filter(|(old, _)| ids.contains(old))
@@ -95,9 +95,11 @@ impl Control {
                 };
                 self.settings.store_for(record.identity);
                 lost_cluster::remember(&page.name, record.identity);
-                reload::remember(&page.name, own, &new_ids(&hosted));
+                reload::remember(&page.name, own, &in_place_of(&hosted, &record.members));
                 if let Hosting::Nodes(ids) = page.settings().host {
-                    address::set_host(&new_ids(&ids));
+                    // A node's window stays that of one node, and runs the further ones as guests.
+                    let successors = record.members.get(..old.len()).unwrap_or(&record.members);
+                    address::set_host(&in_place_of(&ids, successors));
                 }
             }
             // The caller learns the result first.

@@ -9,7 +9,7 @@ use web_sys::Blob;
 use crate::control::Control;
 use crate::keeping;
 use crate::page::saved_file::{self, bad_file};
-use crate::page::{address, clusters, lesson_cluster, lost_cluster, stored_settings};
+use crate::page::{address, clusters, lesson_cluster, lost_cluster, reload, stored_settings};
 use model::api::status::NODES_MAX;
 use model::settings::cluster_name;
 use model::{ApiError, Restored};
@@ -73,7 +73,10 @@ impl Control {
             registry::create_restored(&cluster, nodes, archive, &backup, progress).await
         };
         let record = if is_taken && cluster == page.name {
-            self.replace_all(create).await?
+            let record = self.replace_all(create).await?;
+            let notice = format!("The backup was restored, as of index {}.", backup.index);
+            reload::remember_notice(&cluster, &notice);
+            record
         } else {
             let record = create.await?;
             for (key, _) in backup.store.last_written_first() {
