@@ -48,7 +48,7 @@ impl Kind {
             Kind::Record => 2,
             Kind::Snapshot => 1,
             Kind::Envelope => 3,
-            Kind::Backup => 1,
+            Kind::Backup => 2,
             Kind::Run => 9,
             Kind::Simulation => 6,
         }
@@ -59,7 +59,7 @@ impl Kind {
         version == self.version()
             || matches!(
                 (self, version),
-                (Kind::Run, 3..=8) | (Kind::Simulation, 1 | 2 | 4 | 5)
+                (Kind::Backup, 1) | (Kind::Run, 3..=8) | (Kind::Simulation, 1 | 2 | 4 | 5)
             )
     }
 

@@ -93,7 +93,7 @@ declare namespace Tabraft {
     exportSnapshot(options?: Timed & { node?: number }): Promise<NamedBlob>;
     /**
      * ° Makes a new cluster from such a backup. Open it at `url`. `nodes` is 1 to 9, and by default the backup's number of voters. By default, the
-     * new cluster gets an `archive` if this one has one. It replaces a cluster of the same name only if that has no keys, and is either open in
+     * new cluster gets an `archive` if the backup's had one. It replaces a cluster of the same name only if that has no keys, and is either open in
      * no tab or this tab's own. In that last case, all its tabs reload.
      */
     restore(file: Blob, options: { cluster: string; nodes?: number; archive?: boolean }): Promise<Restored>;

@@ -95,7 +95,12 @@ fn first(cluster: ClusterId, node: NodeId, snapshot: Snapshot) -> WriteBatch {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::wal::replay;
+    use crate::wal::{Backup, replay};
+
+    fn file(state: Snapshot) -> Vec<u8> {
+        let has_archive = false;
+        Backup { has_archive, state }.encode()
+    }
 
     fn tables(batches: &[WriteBatch]) -> Tables {
         let mut tables = Tables::default();
@@ -158,7 +163,7 @@ mod tests {
             },
         };
         old.store.apply(3, 1, &put.encode());
-        let backup = Snapshot::decode_backup(&old.encode_backup()).expect("a backup");
+        let backup = Backup::decode(&file(old)).expect("a backup").state;
         let disk = tables(&[found(8, 2, Membership::of_voters([1, 2]), &backup)]);
         let mut new = replay(8, 2, &disk).expect("a whole disk");
         assert_eq!((new.cluster, new.snapshot), (8, (1, 1)));
@@ -182,13 +187,13 @@ mod tests {
             found: 2,
             wanted: 4,
         };
-        assert_eq!(Snapshot::decode_backup(&snapshot.encode()), Err(wrong));
+        assert_eq!(Backup::decode(&snapshot.encode()), Err(wrong));
         let wrong = FrameError::Kind {
             found: 4,
             wanted: 2,
         };
-        assert_eq!(Snapshot::decode(&snapshot.encode_backup()), Err(wrong));
-        let nothing = Snapshot::nothing(7).encode_backup();
-        assert_eq!(Snapshot::decode_backup(&nothing), Err(FrameError::Contents));
+        assert_eq!(Snapshot::decode(&file(snapshot)), Err(wrong));
+        let nothing = file(Snapshot::nothing(7));
+        assert_eq!(Backup::decode(&nothing), Err(FrameError::Contents));
     }
 }

@@ -24,13 +24,15 @@
 //! is detected, except for the newest.
 //!
 //! - [`record`]: records and batches
-//! - [`mod@snapshot`]: snapshots, and backups, which are snapshots as files
+//! - [`mod@snapshot`]: snapshots of the state machine
+//! - [`backup`]: snapshots as files
 //! - [`first`]: the first batch of every disk
 //! - `log`: rebuilds the log from records
 //! - [`mod@replay`]: recovers a node's state from the tables
 //! - [`remains`]: reads what is left on a damaged disk, for a backup or for new nodes
 //! - [`salvage`]: reads the entries that a dead leader had not sent yet
 
+pub mod backup;
 pub mod first;
 mod log;
 pub mod record;
@@ -39,6 +41,7 @@ pub mod replay;
 pub mod salvage;
 pub mod snapshot;
 
+pub use backup::Backup;
 pub use first::{bootstrap, found, is_untouched, join};
 pub use record::{HardState, Record, WriteBatch};
 pub use remains::{Reach, Remains};

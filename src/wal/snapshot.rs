@@ -19,7 +19,7 @@ pub struct Snapshot {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Image {
+pub(super) struct Image {
     cluster: ClusterId,
     index: u64,
     term: u64,
@@ -29,12 +29,17 @@ struct Image {
 
 impl Snapshot {
     pub fn encode(&self) -> Vec<u8> {
-        encode(
-            self.cluster,
-            (self.index, self.term),
-            self.membership.clone(),
-            &self.store,
-        )
+        frame::encode(Kind::Snapshot, &self.image())
+    }
+
+    pub(super) fn image(&self) -> Image {
+        Image {
+            cluster: self.cluster,
+            index: self.index,
+            term: self.term,
+            membership: self.membership.clone(),
+            store: self.store.image(),
+        }
     }
 
     /// Decodes a snapshot. Never panics, whatever the bytes are.
@@ -43,25 +48,7 @@ impl Snapshot {
     /// What is wrong with the bytes. [`FrameError::Contents`] also if the pairs don't match their
     /// digest or the membership is invalid.
     pub fn decode(bytes: &[u8]) -> Result<Self, FrameError> {
-        Self::decode_as(Kind::Snapshot, bytes)
-    }
-
-    /// Encodes the same contents as a backup file.
-    pub fn encode_backup(&self) -> Vec<u8> {
-        let membership = self.membership.clone();
-        let at = (self.index, self.term);
-        encode_as(Kind::Backup, self.cluster, at, membership, &self.store)
-    }
-
-    /// Decodes a backup file.
-    ///
-    /// # Errors
-    /// The same as for [`Snapshot::decode`]. [`FrameError::Magic`] or [`FrameError::Kind`] if the
-    /// file is not a backup.
-    pub fn decode_backup(bytes: &[u8]) -> Result<Self, FrameError> {
-        let snapshot = Self::decode_as(Kind::Backup, bytes)?;
-        let whole = !snapshot.is_nothing();
-        whole.then_some(snapshot).ok_or(FrameError::Contents)
+        Self::of_image(frame::decode(Kind::Snapshot, bytes)?)
     }
 
     /// The snapshot of a node that is about to join a cluster. It lies before the first entry
@@ -80,8 +67,7 @@ impl Snapshot {
         self.index == 0
     }
 
-    fn decode_as(kind: Kind, bytes: &[u8]) -> Result<Self, FrameError> {
-        let image: Image = frame::decode(kind, bytes)?;
+    pub(super) fn of_image(image: Image) -> Result<Self, FrameError> {
         let snapshot = Self {
             cluster: image.cluster,
             index: image.index,
@@ -108,9 +94,13 @@ pub struct Outline<'a> {
 impl<'a> Outline<'a> {
     /// Doesn't verify the checksum: [`frame::open`] does that. Never panics, whatever the bytes are.
     pub fn new(bytes: &'a [u8]) -> Option<Self> {
+        Self::of_image(bytes.get(frame::HEADER..)?)
+    }
+
+    pub(super) fn of_image(image: &'a [u8]) -> Option<Self> {
         type Fields = (ClusterId, u64, u64, Membership, u64);
         let ((_, index, term, membership, keys), pairs) =
-            postcard::take_from_bytes::<Fields>(bytes.get(frame::HEADER..)?).ok()?;
+            postcard::take_from_bytes::<Fields>(image).ok()?;
         Some(Self {
             index,
             term,
@@ -131,18 +121,8 @@ impl<'a> Outline<'a> {
     }
 }
 
-/// Encodes a snapshot of `store`. `at` is its index and term.
+/// Encodes a snapshot of `store`, at this index and term.
 pub fn encode(
-    cluster: ClusterId,
-    at: (u64, u64),
-    membership: Membership,
-    store: &Store,
-) -> Vec<u8> {
-    encode_as(Kind::Snapshot, cluster, at, membership, store)
-}
-
-fn encode_as(
-    kind: Kind,
     cluster: ClusterId,
     (index, term): (u64, u64),
     membership: Membership,
@@ -155,5 +135,5 @@ fn encode_as(
         membership,
         store: store.image(),
     };
-    frame::encode(kind, &image)
+    frame::encode(Kind::Snapshot, &image)
 }

@@ -6,7 +6,7 @@ use std::fs;
 
 use model::archive::Head;
 use tabraft::frame::{self, FrameError, Kind, VERSION_OFFSET};
-use tabraft::wal::{Damage, Record, Remains, Replay, Snapshot, Tables, bootstrap, replay};
+use tabraft::wal::{Backup, Damage, Record, Remains, Replay, Snapshot, Tables, bootstrap, replay};
 use tabraft::wire::Membership;
 use view_model::run::Run;
 
@@ -56,7 +56,7 @@ fn each_kind_tells_a_newer_version_from_a_damaged_one() {
             Snapshot::decode(bytes).err()
         }),
         (Kind::Backup, file("backup.tbrf"), |bytes| {
-            Snapshot::decode_backup(bytes).err()
+            Backup::decode(bytes).err()
         }),
         (Kind::Run, file("run.tbrf"), |bytes| {
             Run::decode(bytes).err()

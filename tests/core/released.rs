@@ -15,7 +15,8 @@ use serde_json::Value;
 use tabraft::check::edn::read;
 use tabraft::check::linear::{Verdict, check};
 use tabraft::kv::Command;
-use tabraft::wal::{Record, Snapshot, Tables, replay};
+use tabraft::wal::backup::Origin;
+use tabraft::wal::{Backup, Record, Snapshot, Tables, replay};
 
 /// One released build's files.
 struct Released {
@@ -193,9 +194,10 @@ fn a_released_cancellation_changes_no_data() {
 fn released_backups_open() {
     for released in all() {
         let bytes = fs::read(released.folder.join("backup.tbrf")).expect("there is no backup");
-        let backup = Snapshot::decode_backup(&bytes).expect("a damaged backup");
+        let backup = Backup::decode(&bytes).expect("a damaged backup");
         let keys = released.expected["backup"]["keys"].as_u64();
-        assert_eq!(Some(backup.store.len() as u64), keys);
+        assert_eq!(Some(backup.state.store.len() as u64), keys);
+        assert_eq!(Origin::of_file(&bytes), Some(backup.origin()));
     }
 }
 

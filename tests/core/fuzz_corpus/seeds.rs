@@ -8,7 +8,7 @@ use tabraft::check::edn;
 use tabraft::frame::{self, Kind};
 use tabraft::kv::Op;
 use tabraft::node::{Config, Input, Limits, Node, Output};
-use tabraft::wal::{self, Record, Snapshot, Tables};
+use tabraft::wal::{self, Backup, Record, Snapshot, Tables};
 use tabraft::wire::{
     Address, Ask, Body, Envelope, Membership, Part, RaftKind, RaftMessage, Read, Request,
     SnapshotMessage,
@@ -54,11 +54,11 @@ pub fn all() -> Vec<(&'static str, String, Vec<u8>)> {
     for state in &states {
         let name = state.index.to_string();
         add("snapshot", &name, payload(Kind::Snapshot, &state.encode()));
-        add(
-            "backup",
-            &name,
-            payload(Kind::Backup, &state.encode_backup()),
-        );
+        let backup = Backup {
+            has_archive: state.index % 2 == 0,
+            state: state.clone(),
+        };
+        add("backup", &name, payload(Kind::Backup, &backup.encode()));
     }
     let nothing = Snapshot::nothing(CLUSTER).encode();
     add("snapshot", "nothing", payload(Kind::Snapshot, &nothing));
@@ -184,7 +184,7 @@ pub fn is_read(target: &str, bytes: &[u8]) -> bool {
     };
     match target {
         "snapshot" => Snapshot::decode(&sealed(Kind::Snapshot, bytes)).is_ok(),
-        "backup" => Snapshot::decode_backup(&sealed(Kind::Backup, bytes)).is_ok(),
+        "backup" => Backup::decode(&sealed(Kind::Backup, bytes)).is_ok(),
         "parameters" => true,
         "trace" => Recording::beginning_of(&String::from_utf8_lossy(bytes)).is_run(),
         "history" => edn::read(&String::from_utf8_lossy(bytes)).is_ok(),

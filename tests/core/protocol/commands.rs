@@ -14,6 +14,7 @@ const VERSIONS: &[(Kind, u8, u32)] = &[
     (Kind::Record, 2, 0xa68c20a4),
     (Kind::Snapshot, 1, 0xacda7c84),
     (Kind::Backup, 1, 0xacda7c84),
+    (Kind::Backup, 2, 0xacda7c84),
     (Kind::Envelope, 3, 0x487439fc),
 ];
 

@@ -32,6 +32,7 @@ pub mod prediction;
 pub mod repeat;
 pub mod replay;
 pub mod reset;
+pub mod restore;
 pub mod results;
 pub mod run;
 pub mod schedule;

@@ -161,8 +161,6 @@ pub async fn backup_gets_an_archive(case: &Case) -> Result<()> {
         return (await tabraft.restore(await tabraft.exportSnapshot(), { cluster, archive: true })).url";
     tab.go_to(&tab.query::<String>(restore).await?).await?;
     tab.put("y", "2").await?;
-    tab.press("open-files").await?;
-    tab.until("the('restore-archive').checked").await?;
     tab.execute(&format!("{WIPE_ALL}; await tabraft.restoreFromArchive()"))
         .await?;
     tab.ensure_value("x", "1").await

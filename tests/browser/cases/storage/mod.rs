@@ -24,6 +24,7 @@ pub const CASES: &[Entry] = &[
     entry!(BOTH, released::released_data).quick(),
     entry!(CHROMIUM, backups::export_restore).quick(),
     entry!(CHROMIUM, restoring::a_backup_keeps_its_size),
+    entry!(CHROMIUM, restoring::the_form_follows_the_backup),
     entry!(CHROMIUM, restoring::restore_is_pressed_again),
     entry!(CHROMIUM, restoring::a_backup_replaces_an_empty_cluster),
     entry!(CHROMIUM, restoring::a_larger_backup_fills_a_spread_cluster),

@@ -112,3 +112,21 @@ pub async fn a_larger_backup_fills_a_spread_cluster(case: &Case) -> Result<()> {
     one.shows_notices(&[Cause::NewNodes]).await?;
     one.ensure_value("a", "1").await
 }
+
+/// The open cluster has a name of the greatest length and no archive. The backup's cluster has one.
+pub async fn the_form_follows_the_backup(case: &Case) -> Result<()> {
+    let pair = case.open_healthy(2, "&archive=on").await?;
+    let query = format!("?nodes=1&cluster={}", "x".repeat(64));
+    let tab = case.open_at(&case.server.page(&query)).await?;
+    tab.fill("restore-nodes", "3").await?;
+    tab.press_key(Key::Backspace).await?;
+    choose_backup(case, &pair, &tab).await?;
+    tab.until("the('restore-nodes').value === '2' && the('restore-archive').checked")
+        .await?;
+    tab.press("restore-go").await?;
+    tab.succeeds("restore-told").await?;
+    let link = "return document.querySelector('[data-testid=restore-told] a').href";
+    tab.go_to(&tab.query::<String>(link).await?).await?;
+    tab.healthy(2).await?;
+    tab.claims("archive", "Complete").await.map(drop)
+}

@@ -127,14 +127,14 @@ pub fn snapshot(data: &[u8]) {
 
 /// A backup that somebody restores. A node of the new cluster must be able to start from it.
 pub fn backup(data: &[u8]) {
-    drop(Snapshot::decode_backup(data));
-    let Ok(backup) = Snapshot::decode_backup(&sealed(Kind::Backup, data)) else {
+    drop(wal::Backup::decode(data));
+    let Ok(backup) = wal::Backup::decode(&sealed(Kind::Backup, data)) else {
         return;
     };
-    assert_eq!(
-        Snapshot::decode_backup(&backup.encode_backup()).as_ref(),
-        Ok(&backup)
-    );
+    let file = backup.encode();
+    assert_eq!(wal::Backup::decode(&file).as_ref(), Ok(&backup));
+    assert_eq!(wal::backup::Origin::of_file(&file), Some(backup.origin()));
+    let backup = backup.state;
     let mut tables = Tables::default();
     tables.write(&wal::found(CLUSTER, 1, Membership::of_voters([1]), &backup));
     let mut replica = Replica::start(tables, 1).unwrap_or_else(|| {

@@ -164,7 +164,6 @@ fn kind_in_words(kind: u8) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use tabraft::wal::Snapshot;
     use wasm_bindgen_test::wasm_bindgen_test as test;
 
     use super::*;
@@ -176,7 +175,7 @@ mod tests {
 
     #[test]
     fn each_wrong_file_is_named() {
-        let backup = Snapshot::nothing(7).encode_backup();
+        let backup = frame::encode(Kind::Backup, &"some contents");
         let with = |at: usize, byte: u8| {
             let mut head = backup[..16].to_vec();
             head[at] = byte;

@@ -1,7 +1,7 @@
 //! Reads a node's state for a backup, from its newest snapshot or its whole disk.
 
 use tabraft::frame::Kind;
-use tabraft::wal::{Remains, Snapshot};
+use tabraft::wal::{Backup, Remains, Snapshot};
 
 use super::Snapshots;
 use browser::deadline::Deadline;
@@ -125,8 +125,8 @@ impl NodeState {
 }
 
 /// Fails with `TOO_LARGE` if the file could not be read back. Only a cluster that is far beyond its limit has that much data.
-pub(super) fn encode(state: &Snapshot) -> Result<Vec<u8>, ApiError> {
-    let bytes = state.encode_backup();
+pub(super) fn encode(backup: Backup) -> Result<Vec<u8>, ApiError> {
+    let bytes = backup.encode();
     if bytes.len() > Kind::Backup.payload_max() {
         let sentence = "A backup of more than 1 GiB could not be restored. Delete some keys first.";
         return Err(ApiError::new(Code::TooLarge, sentence));

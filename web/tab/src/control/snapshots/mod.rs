@@ -7,7 +7,7 @@ mod backup;
 mod restore;
 
 use self::backup::NodeState;
-pub use self::restore::default_nodes;
+pub use self::restore::Defaults;
 use super::members::Members;
 use super::nodes::Nodes;
 use super::peers::Peers;
@@ -15,6 +15,7 @@ use crate::page::download::Download;
 use browser::deadline::Deadline;
 use model::ApiError;
 use model::experiments::measure::temporary_keys;
+use tabraft::wal;
 
 /// The default timeout of a snapshot, in milliseconds.
 pub const TIMEOUT_MS: f64 = 15_000.0;
@@ -61,13 +62,17 @@ impl Snapshots {
             }
         };
         temporary_keys::remove(&mut state.store);
+        let index = state.index;
+        let keys = state.store.len() as u64;
+        let has_archive = self.peers.state().record.archive.is_some();
         page.progress.show("Making the file", None).await;
-        let name = format!("tabraft-{}-{}.tbrf", page.name, state.index);
-        let file = Download::new(name, &backup::encode(&state)?)?;
+        let bytes = backup::encode(wal::Backup { has_archive, state })?;
+        let name = format!("tabraft-{}-{index}.tbrf", page.name);
+        let file = Download::new(name, &bytes)?;
         Ok(Backup {
             file,
-            index: state.index,
-            keys: state.store.len() as u64,
+            index,
+            keys,
             is_cut,
         })
     }

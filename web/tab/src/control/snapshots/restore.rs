@@ -1,9 +1,8 @@
 //! Makes a new cluster from a backup.
 
 use tabraft::frame::Kind;
-use tabraft::wal::Snapshot;
-use tabraft::wal::snapshot::Outline;
-use tabraft::wire::Membership;
+use tabraft::wal::Backup;
+use tabraft::wal::backup::Origin;
 use web_sys::Blob;
 
 use crate::control::Control;
@@ -20,7 +19,7 @@ const OUTLINE_BYTES: f64 = 4_096.0;
 
 impl Control {
     /// Makes a new cluster from a backup. It has its own identity. By default, it has as many `nodes` as the backup has
-    /// voters, and an `archive` if this cluster has one.
+    /// voters, and an `archive` if the backup's cluster had one.
     ///
     /// It takes the place of a cluster of the same name only if that has no keys. If that is this page's cluster, all its
     /// tabs reload.
@@ -44,7 +43,6 @@ impl Control {
             let wanted = format!("nodes must be a whole number from 1 to {NODES_MAX}.");
             return Err(ApiError::bad_argument(wanted));
         }
-        let archive = archive.unwrap_or(page.settings().archive);
         let found = registry::find(&cluster).await?;
         let is_taken = found.is_some_and(|record| record.complete || !record.restoring);
         if is_taken && self.is_in_use(&cluster).await? {
@@ -54,10 +52,13 @@ impl Control {
         let tell = async |done| page.progress.show("Reading the file", Some(done)).await;
         let bytes = saved_file::read(&file, Kind::Backup, tell).await?;
         page.progress.show("Checking the file", None).await;
-        let backup = Snapshot::decode_backup(&bytes)
+        let backup = Backup::decode(&bytes)
             .map_err(|error| bad_file(Kind::Backup, &error, bytes.len() as f64))?;
         drop(bytes);
-        let nodes = nodes.unwrap_or(nodes_for(&backup.membership));
+        let defaults = Defaults::of(backup.origin());
+        let nodes = nodes.unwrap_or(defaults.nodes);
+        let archive = archive.unwrap_or(defaults.archive);
+        let backup = backup.state;
 
         let progress = move |done: u64, of: u64| {
             let what = format!("Writing node {} of {of}", (done + 1).min(of));
@@ -104,14 +105,26 @@ impl Control {
     }
 }
 
-/// How many nodes a restore of this file gets by default. It reads only the file's beginning, and doesn't check it.
-pub async fn default_nodes(file: &Blob) -> Option<u64> {
-    let beginning = saved_file::slice(file, 0.0, OUTLINE_BYTES).await.ok()?;
-    let is_backup = saved_file::is_of(file, Kind::Backup).await.ok()?;
-    let outline = Outline::new(&beginning).filter(|_| is_backup)?;
-    Some(nodes_for(&outline.membership))
+/// What a restored cluster gets unless the caller says otherwise.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Defaults {
+    pub nodes: u64,
+    pub archive: bool,
 }
 
-fn nodes_for(membership: &Membership) -> u64 {
-    (membership.voters.len() as u64).clamp(1, NODES_MAX)
+impl Defaults {
+    /// Reads only the file's beginning, and doesn't check it. `None` if the file is no backup.
+    pub async fn of_file(file: &Blob) -> Option<Self> {
+        let beginning = saved_file::slice(file, 0.0, OUTLINE_BYTES).await.ok()?;
+        let is_backup = saved_file::is_of(file, Kind::Backup).await.ok()?;
+        let origin = Origin::of_file(&beginning).filter(|_| is_backup)?;
+        Some(Self::of(origin))
+    }
+
+    fn of(origin: Origin) -> Self {
+        Self {
+            nodes: (origin.voters as u64).clamp(1, NODES_MAX),
+            archive: origin.has_archive,
+        }
+    }
 }

@@ -11,7 +11,9 @@ use crate::widgets::action::{ActionMessage, ActionStatus, Said};
 use model::api::status::NODES_MAX;
 use model::settings::cluster_name;
 use model::{Code, Restored, label};
-use tab::control::snapshots::default_nodes;
+use tab::control::snapshots::Defaults;
+use tab::page::clusters;
+use view_model::restore::proposed_name;
 use view_model::text::figures;
 use view_model::text::number::{self, COUNT};
 
@@ -19,31 +21,31 @@ use view_model::text::number::{self, COUNT};
 pub fn Restore(client: Client) -> impl IntoView {
     let action = ActionStatus::keeping();
     let file = NodeRef::<html::Input>::new();
-    let settings = client.cluster().page.settings();
-    let name = RwSignal::new(format!("{}-restored", settings.cluster));
-    // The number of nodes is that of the chosen backup, until the visitor types another one.
+    let open = client.cluster().page.name.as_str();
+    // Each field follows the chosen backup, until the visitor enters something else.
+    let default_name = RwSignal::new(proposed_name("", open, &[]));
+    let defaults = RwSignal::new(None::<Defaults>);
+    let typed_name = RwSignal::new(None::<String>);
     let typed_nodes = RwSignal::new(None::<String>);
-    let proposed_nodes = RwSignal::new(None::<u64>);
+    let chosen_archive = RwSignal::new(None::<bool>);
     // The last success, for as long as the form is unchanged.
     let last = StoredValue::new(None::<Restored>);
-    let archive = RwSignal::new(settings.archive);
-    // The cluster's record decides, not the address.
-    let page = client.cluster().page;
-    spawn_local(async move {
-        _ = page.ready().await;
-        archive.try_set(page.settings().archive);
-    });
 
     let chosen = move || {
         file.get_untracked()
             .and_then(|input| files_of(&input).pop())
     };
     let propose = move |_| {
-        proposed_nodes.set(None);
+        defaults.set(None);
+        typed_name.set(filled(typed_name));
+        typed_nodes.set(filled(typed_nodes));
         spawn_local(async move {
-            if let Some(chosen) = chosen() {
-                proposed_nodes.try_set(default_nodes(&chosen).await);
-            }
+            let Some(chosen) = chosen() else { return };
+            // If the clusters can't be listed, the restore says why.
+            let stored = clusters::list().await.unwrap_or_default();
+            let taken = Vec::from_iter(stored.into_iter().map(|(name, _)| name));
+            default_name.try_set(proposed_name(&chosen.name(), open, &taken));
+            defaults.try_set(Defaults::of_file(&chosen).await);
         });
     };
     let go = move |event: SubmitEvent| {
@@ -58,12 +60,12 @@ pub fn Restore(client: Client) -> impl IntoView {
                 "” created."
             ));
         };
-        let name = match cluster_name(name.get_untracked().trim()) {
+        let name = filled(typed_name).unwrap_or_else(|| default_name.get_untracked());
+        let name = match cluster_name(name.trim()) {
             Ok(name) => name,
             Err(wanted) => return action.refuse(format!("The name must be {wanted}.")),
         };
-        let typed = typed_nodes.get_untracked();
-        let count = typed.map(|text| number::whole(&text, COUNT, &(1..=NODES_MAX)));
+        let count = filled(typed_nodes).map(|text| number::whole(&text, COUNT, &(1..=NODES_MAX)));
         let Ok(count) = count.transpose() else {
             return action.refuse(format!(
                 "The number of nodes must be from 1 to {NODES_MAX}."
@@ -71,7 +73,7 @@ pub fn Restore(client: Client) -> impl IntoView {
         };
         let cluster = client.cluster();
         action.run(async move {
-            let archive = Some(archive.get_untracked());
+            let archive = chosen_archive.get_untracked();
             let control = cluster.control()?;
             let result = control
                 .restore_backup(chosen.into(), &name, count, archive)
@@ -90,10 +92,11 @@ pub fn Restore(client: Client) -> impl IntoView {
             }
         });
     };
-    let nodes = move || {
-        let proposed = proposed_nodes.get().map(|nodes| nodes.to_string());
-        typed_nodes.get().or(proposed).unwrap_or_default()
-    };
+    let default_nodes = move || defaults.get().map(|defaults| defaults.nodes.to_string());
+    let nodes = move || typed_nodes.get().or_else(default_nodes).unwrap_or_default();
+    let name = move || typed_name.get().unwrap_or_else(|| default_name.get());
+    let default_archive = move || defaults.get().is_some_and(|defaults| defaults.archive);
+    let archive = move || chosen_archive.get().unwrap_or_else(default_archive);
     view! {
         <form
             class="restore"
@@ -113,7 +116,9 @@ pub fn Restore(client: Client) -> impl IntoView {
                     <input
                         class="data"
                         data-testid="restore-name"
-                        bind:value=name
+                        prop:value=name
+                        placeholder=default_name
+                        on:input=move |event| typed_name.set(Some(event_target_value(&event)))
                         spellcheck="false"
                         autocapitalize="off"
                     />
@@ -124,12 +129,18 @@ pub fn Restore(client: Client) -> impl IntoView {
                         class="data few"
                         data-testid="restore-nodes"
                         prop:value=nodes
+                        placeholder=default_nodes
                         on:input=move |event| typed_nodes.set(Some(event_target_value(&event)))
                         inputmode="numeric"
                     />
                 </label>
                 <label class="check">
-                    <input type="checkbox" data-testid="restore-archive" bind:checked=archive />
+                    <input
+                        type="checkbox"
+                        data-testid="restore-archive"
+                        prop:checked=archive
+                        on:change=move |event| chosen_archive.set(Some(event_target_checked(&event)))
+                    />
                     <span>"With an archive"</span>
                 </label>
                 <button class="primary" type="submit" data-testid="restore-go" aria-disabled=move || action.disabled()>
@@ -139,6 +150,11 @@ pub fn Restore(client: Client) -> impl IntoView {
             <ActionMessage action hook="restore-told" />
         </form>
     }
+}
+
+/// What was typed into a field. An emptied field stands for its default.
+fn filled(typed: RwSignal<Option<String>>) -> Option<String> {
+    typed.get_untracked().filter(|text| !text.trim().is_empty())
 }
 
 fn success(what: &str, restored: Restored) -> Said {
