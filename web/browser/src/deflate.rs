@@ -44,6 +44,28 @@ pub async fn unpacked(file: Vec<u8>, most: usize) -> Result<Option<Vec<u8>>, JsV
     if !file.starts_with(&GZIP) {
         return Ok(Some(file).filter(|it| it.len() <= most));
     }
+    let mut parts = Vec::new();
+    let is_whole = unpack(file, most, &mut parts).await?;
+    Ok(is_whole.then(|| joined(parts)))
+}
+
+/// The first `most` bytes of what [`unpacked`] returns, or fewer if the file is damaged. The file's beginning is enough.
+pub async fn unpacked_beginning(file: &[u8], most: usize) -> Vec<u8> {
+    let mut beginning = file[..most.min(file.len())].to_vec();
+    if beginning.starts_with(&GZIP) {
+        let mut parts = Vec::new();
+        // A file's beginning looks like a damaged file.
+        _ = unpack(beginning, most, &mut parts).await;
+        beginning = joined(parts);
+        beginning.truncate(most);
+    }
+    beginning
+}
+
+/// Adds the unpacked file to `parts`, until they have more than `most` bytes. Returns whether it had no more than that.
+///
+/// The browser keeps the parts, because it gives their memory back if there are too many.
+async fn unpack(file: Vec<u8>, most: usize, parts: &mut Vec<Uint8Array>) -> Result<bool, JsValue> {
     let unpacking: ReadableWritablePair = DecompressionStream::new("gzip")?.unchecked_into();
     let reader: ReadableStreamDefaultReader =
         unpacking.get_readable().get_reader().unchecked_into();
@@ -61,23 +83,27 @@ pub async fn unpacked(file: Vec<u8>, most: usize) -> Result<Option<Vec<u8>>, JsV
         }
         _ = JsFuture::from(writer.close()).await;
     });
-    // The browser keeps the parts, because it gives their memory back if there are too many.
-    let (mut parts, mut size) = (Vec::new(), 0);
+    let mut size = 0;
     loop {
         let read = JsFuture::from(reader.read()).await?;
         let Ok(part) = Reflect::get(&read, &"value".into())?.dyn_into::<Uint8Array>() else {
-            break;
+            return Ok(true);
         };
         size += part.length() as usize;
+        parts.push(part);
         if size > most {
             _ = JsFuture::from(reader.cancel()).await;
-            return Ok(None);
+            return Ok(false);
         }
-        parts.push(part);
     }
-    let mut bytes = Vec::with_capacity(size);
-    parts.into_iter().for_each(|it| bytes.extend(it.to_vec()));
-    Ok(Some(bytes))
+}
+
+fn joined(parts: Vec<Uint8Array>) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(parts.iter().map(|part| part.length() as usize).sum());
+    for part in parts {
+        bytes.extend(part.to_vec());
+    }
+    bytes
 }
 
 async fn through(bytes: &[u8], change: JsValue) -> Result<Vec<u8>, JsValue> {

@@ -10,7 +10,7 @@ use web_sys::{Blob, File};
 
 use crate::page::download::Download;
 use crate::page::files;
-use crate::page::saved_file::{self, bad_file};
+use crate::page::saved_file::{self, TRACE_BEGINNING, bad_file};
 use crate::state::PageState;
 use crate::time::Time;
 use model::{ApiError, Code};
@@ -32,6 +32,15 @@ pub trait Recorder {
     /// # Errors
     /// Why the files aren't such a run. Then nothing is changed.
     fn open_trace(&self, files: Vec<(String, Vec<u8>)>) -> LocalBoxFuture<'_, Result<(), String>>;
+
+    /// Checks that files which begin like this can be such a run.
+    ///
+    /// # Errors
+    /// Why they can't.
+    fn check_trace<'a>(
+        &self,
+        beginnings: &'a [(String, Vec<u8>)],
+    ) -> LocalBoxFuture<'a, Result<(), String>>;
 
     /// Shows the live cluster again.
     fn close(&self);
@@ -127,18 +136,26 @@ impl Runs {
     }
 
     async fn read_trace(&self, files: &[Blob]) -> Result<(), ApiError> {
+        let recorder = self.recorder()?;
+        let refused = |why| ApiError::new(Code::BadFile, why);
         let (mut read, mut size) = (Vec::new(), 0.0);
         for (place, file) in files.iter().enumerate() {
             let name = file.dyn_ref::<File>().map(File::name);
             let name = name.unwrap_or_else(|| format!("file {}", place + 1));
             size += file.size();
             if size > saved_file::TRACE_MAX as f64 {
-                return Err(ApiError::new(Code::BadFile, saved_file::too_large(&name)));
+                return Err(refused(saved_file::too_large(&name)));
             }
-            read.push((name, saved_file::read_all(file).await?));
+            let beginning = saved_file::slice(file, 0.0, TRACE_BEGINNING as f64).await?;
+            read.push((name, beginning));
         }
-        let opened = self.recorder()?.open_trace(read).await;
-        opened.map_err(|why| ApiError::new(Code::BadFile, why))
+        if size > TRACE_BEGINNING as f64 {
+            recorder.check_trace(&read).await.map_err(refused)?;
+            for ((_, bytes), file) in read.iter_mut().zip(files) {
+                *bytes = saved_file::read_all(file).await?;
+            }
+        }
+        recorder.open_trace(read).await.map_err(refused)
     }
 
     /// Shows the live cluster again.

@@ -113,7 +113,6 @@ pub struct Due {
     pub status: bool,
     pub faults: bool,
     pub notices: bool,
-    pub work: bool,
     pub judged: bool,
     pub events: Vec<Event>,
     points: bool,
@@ -178,9 +177,9 @@ impl Due {
             }
             // They are shown with the statuses, so that all views agree.
             Update::Points(_) => (self.status, self.points) = (true, true),
-            Update::Progress => self.work = true,
             Update::Verdict => self.judged = true,
             Update::Reset
+            | Update::Progress
             | Update::Kept
             | Update::Settings
             | Update::Ledger
@@ -217,17 +216,12 @@ impl Due {
     }
 
     pub fn left(&self) -> bool {
-        self.status
-            || self.faults
-            || self.notices
-            || self.work
-            || self.judged
-            || !self.events.is_empty()
+        self.status || self.faults || self.notices || self.judged || !self.events.is_empty()
     }
 
     /// Milliseconds until there is something to show.
     pub fn wait_ms(&self, now: f64) -> f64 {
-        let at_once = self.faults || self.notices || self.work || self.judged;
+        let at_once = self.faults || self.notices || self.judged;
         let mut due = if at_once { now } else { f64::INFINITY };
         for waited in self.waited_ms(now) {
             due = due.min(now - waited);

@@ -148,3 +148,51 @@ async fn identity(tab: &Tab, cluster: &str) -> Result<String> {
         .find_map(|it| it["identity"].as_str().map(str::to_owned));
     found.with_context(|| format!("there is no identity in {record:?}"))
 }
+
+/// With more data than one answer holds, a scan without a limit is refused, and a backup from a node's menu shows its progress.
+pub async fn much_data(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    let fill = "for (let n = 0; n < 40; n++) await tabraft.put(`key/${n}`, 'x'.repeat(1 << 20), { timeoutMs: 60000 })";
+    let filling = tab.begin(fill, Value::Null).await?;
+    filling.outcome(Duration::from_secs(120)).await?;
+    let scan = "return (await tabraft.scan('', { ...args, timeoutMs: 20000 })).length";
+    let refused = code_of(tab.run(scan, json!({})).await)?;
+    ensure!(refused == "ANSWER_TOO_LARGE", "{refused}");
+    ensure!(tab.run(scan, json!({ "limit": 1000 })).await? == 40);
+
+    tab.press("map-open-1").await?;
+    let watch = "window.drawn = new Set();
+        const look = () => {
+          for (const bar of document.querySelectorAll('[data-testid=working] progress[value]')) if (bar.checkVisibility()) drawn.add(bar.value);
+          requestAnimationFrame(look);
+        };
+        look()";
+    tab.execute(watch).await?;
+    tab.press("save-1").await?;
+    tab.until("drawn.has(33)").await
+}
+
+/// A large file of another kind is refused after a look at its beginning.
+pub async fn large_junk_is_refused_unread(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(1, "").await?;
+    let open = "const part = new Blob([args.line.repeat((1 << 20) / args.line.length)]);
+        const junk = new Blob(Array(100).fill(part));
+        const { arrayBuffer } = Blob.prototype;
+        let read = 0;
+        Blob.prototype.arrayBuffer = function () { read += this.size; return arrayBuffer.call(this) };
+        const { code } = await tabraft[args.call](junk, ...(args.call === 'restore' ? [{ cluster: 'junk' }] : [])).catch((error) => error);
+        Blob.prototype.arrayBuffer = arrayBuffer;
+        return [code, read >> 20]";
+    for call in ["openRun", "restore"] {
+        for line in ["\0\u{1}", &format!("{}\n", "x".repeat(127))] {
+            let (code, mib): (String, u64) = tab
+                .eval(open, json!({ "call": call, "line": line }))
+                .await?;
+            ensure!(
+                code == "BAD_FILE" && mib <= 8,
+                "{call}: {code} after {mib} MiB"
+            );
+        }
+    }
+    Ok(())
+}

@@ -23,6 +23,8 @@ use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, NONE};
 pub const CASES: &[Entry] = &[
     entry!(BOTH, released::released_data).quick(),
     entry!(CHROMIUM, backups::export_restore).quick(),
+    entry!(CHROMIUM, backups::much_data),
+    entry!(CHROMIUM, backups::large_junk_is_refused_unread),
     entry!(CHROMIUM, restoring::a_backup_keeps_its_size),
     entry!(CHROMIUM, restoring::the_form_follows_the_backup),
     entry!(CHROMIUM, restoring::restore_is_pressed_again),

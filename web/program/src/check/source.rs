@@ -2,16 +2,18 @@
 
 use std::borrow::Cow;
 use std::fs::File;
-use std::io::{Read, stdin};
+use std::io::{Cursor, Read, stdin};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
 use flate2::read::MultiGzDecoder;
-use tabraft::check::text::decode;
+use tabraft::check::text::{NotText, decode};
 use trace_check::Recording;
 
 /// The largest text, in bytes. A million operations take about 250 MB.
 const BYTES_MAX: u64 = 1 << 30;
+/// How many bytes show whether a file is text.
+const BEGINNING: u64 = 64 << 10;
 /// What Jepsen writes into the folder of a test, and the links to the newest test.
 const IN_STORE: [&str; 5] = [
     "history.edn",
@@ -29,10 +31,15 @@ pub fn text_of(path: &Path) -> Result<String> {
         Some("-") => Box::new(stdin()),
         _ => Box::new(File::open(&path).context("can't open it")?),
     };
-    let mut bytes = read_all(&mut source)?;
+    let mut bytes = read_up_to(&mut source, BEGINNING, Vec::new())?;
     if bytes.starts_with(&[0x1f, 0x8b]) {
-        bytes = read_all(&mut MultiGzDecoder::new(&*bytes))?;
+        source = Box::new(MultiGzDecoder::new(Cursor::new(bytes).chain(source)));
+        bytes = read_up_to(&mut source, BEGINNING, Vec::new())?;
     }
+    // A large binary file is refused before the rest of it is read.
+    ensure!(decode(&bytes, true) != Err(NotText::Nul), NotText::Nul);
+    let bytes = read_up_to(&mut source, BYTES_MAX + 1, bytes)?;
+    ensure!(bytes.len() as u64 <= BYTES_MAX, "it has more than 1 GiB");
     decoded(bytes)
 }
 
@@ -61,12 +68,9 @@ fn inside(path: &Path) -> Result<PathBuf> {
     Ok(path)
 }
 
-fn read_all(source: &mut dyn Read) -> Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    let mut source = source.take(BYTES_MAX + 1);
+/// Adds to `bytes` until they have this `length`, or the source ends.
+fn read_up_to(source: &mut dyn Read, length: u64, mut bytes: Vec<u8>) -> Result<Vec<u8>> {
+    let mut source = source.take(length.saturating_sub(bytes.len() as u64));
     source.read_to_end(&mut bytes).context("can't read it")?;
-    if bytes.len() as u64 > BYTES_MAX {
-        bail!("it has more than 1 GiB");
-    }
     Ok(bytes)
 }

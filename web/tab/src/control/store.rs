@@ -64,7 +64,7 @@ impl Store for NodeStore {
 
     fn page(&self, mut query: Query, options: CallOptions) -> StoreFuture<Page> {
         if let Some(bytes_max) = self.0.backend.page_bytes_max() {
-            query.bytes_max = bytes_max;
+            query.bytes_max = query.bytes_max.min(bytes_max);
         }
         let read = read(options);
         self.call(

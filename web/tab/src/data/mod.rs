@@ -26,6 +26,10 @@ use crate::keeping;
 use crate::state::PageState;
 use model::{ApiError, CallOptions, Code, Update, Written};
 
+/// The most bytes that a scan without a limit returns. Sending all data of a large cluster would block its leader and this tab
+/// for seconds.
+const UNLIMITED_SCAN_BYTES: u32 = 32 << 20;
+
 /// How often to check new operations, in milliseconds.
 const CHECK_EVERY_MS: u32 = 2_000;
 
@@ -157,6 +161,9 @@ impl Data {
     ) -> Result<Vec<Pair>, ApiError> {
         let mut query = Query::new(prefix, limit.unwrap_or(SCAN_MAX), Values::Whole);
         query.after = after;
+        if limit.is_none() {
+            query.bytes_max = UNLIMITED_SCAN_BYTES;
+        }
         let page = self.page(query, options).await?;
         let count = page.rows.len() as u32;
         if page.has_more && limit != Some(count) {

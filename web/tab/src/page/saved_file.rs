@@ -19,6 +19,9 @@ const MAGIC: &[u8] = b"TBRF";
 /// fit into 4 GiB.
 pub const TRACE_MAX: usize = 512 << 20;
 
+/// Such a run must have a state or a message within so many bytes of a file. So other large files are refused at once.
+pub const TRACE_BEGINNING: usize = 8 << 20;
+
 /// Why the files of such a run aren't opened.
 pub fn too_large(name: &str) -> String {
     format!(

@@ -3,9 +3,15 @@
 use std::cell::RefCell;
 
 use gloo_timers::future::TimeoutFuture;
+use js_sys::Promise;
+use wasm_bindgen_futures::JsFuture;
 
 use super::updates::Updates;
+use browser::clock::within;
 use model::{Update, Work};
+
+/// How long to wait for the page to be drawn, in milliseconds. A hidden tab gets no frames.
+const FRAMES_MS: u32 = 250;
 
 pub struct Progress {
     updates: &'static Updates,
@@ -42,6 +48,17 @@ impl Progress {
         self.set(what.into(), done);
         TimeoutFuture::new(0).await;
     }
+
+    /// Sets it, and waits until it is on the screen. Call this before a step that blocks the page.
+    pub(crate) async fn show_before_blocking(&self, what: &str, done: Option<f64>) {
+        self.show(what, done).await;
+        // The views change in the first frame, which is on the screen when the second begins.
+        let drawn = async {
+            next_frame().await;
+            next_frame().await;
+        };
+        within(drawn, FRAMES_MS).await;
+    }
 }
 
 impl Drop for WorkGuard<'_> {
@@ -49,4 +66,12 @@ impl Drop for WorkGuard<'_> {
         self.0.work.take();
         self.0.updates.publish(Update::Progress);
     }
+}
+
+async fn next_frame() {
+    let frame = Promise::new(&mut |resolve, _| {
+        // Without a frame, the caller's time limit ends the wait.
+        _ = web_sys::window().map(|window| window.request_animation_frame(&resolve));
+    });
+    _ = JsFuture::from(frame).await;
 }

@@ -19,6 +19,7 @@ use tabraft::wal;
 
 /// The default timeout of a snapshot, in milliseconds.
 pub const TIMEOUT_MS: f64 = 15_000.0;
+const MAKING: &str = "Making the file";
 
 #[derive(Clone, Copy)]
 pub struct Snapshots {
@@ -65,10 +66,13 @@ impl Snapshots {
         let index = state.index;
         let keys = state.store.len() as u64;
         let has_archive = self.peers.state().record.archive.is_some();
-        page.progress.show("Making the file", None).await;
+        // Reading the data, encoding it and copying it count as a third of the work each.
+        let progress = &page.progress;
+        progress.show_before_blocking(MAKING, Some(1.0 / 3.0)).await;
         let bytes = backup::encode(wal::Backup { has_archive, state })?;
         let name = format!("tabraft-{}-{index}.tbrf", page.name);
-        let file = Download::new(name, &bytes)?;
+        let tell = async |done: f64| progress.show(MAKING, Some((2.0 + done) / 3.0)).await;
+        let file = Download::in_slices(name, &bytes, tell).await?;
         Ok(Backup {
             file,
             index,

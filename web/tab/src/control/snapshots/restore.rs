@@ -51,7 +51,9 @@ impl Control {
         let _work = page.progress.begin("Reading the file");
         let tell = async |done| page.progress.show("Reading the file", Some(done)).await;
         let bytes = saved_file::read(&file, Kind::Backup, tell).await?;
-        page.progress.show("Checking the file", None).await;
+        page.progress
+            .show_before_blocking("Checking the file", None)
+            .await;
         let backup = Backup::decode(&bytes)
             .map_err(|error| bad_file(Kind::Backup, &error, bytes.len() as f64))?;
         drop(bytes);

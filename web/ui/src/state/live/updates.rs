@@ -80,6 +80,8 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
         .subscribe(std::rc::Rc::new(move |update| match update {
             // Handle these at once: a hidden tab may not draw a frame for a long time.
             model::Update::Reset => reports.reset.set(updates.cluster.reset.stage()),
+            // The next step of the work may block the page.
+            model::Update::Progress => reports.work.set(cluster.page.progress.get()),
             model::Update::Write(event) => live.history.write_value().writes.handle(*event),
             model::Update::Ledger => {
                 if let Some(control) = updates.cluster.kind.control() {
@@ -350,7 +352,7 @@ impl Updates {
         let mut due = self.due.borrow_mut();
         let (status, events) = due.take_turn(now);
         let (faults, notices) = (take(&mut due.faults), take(&mut due.notices));
-        let (work, verdict) = (take(&mut due.work), take(&mut due.judged));
+        let verdict = take(&mut due.judged);
         // Forget nodes that are gone.
         due.elections.retain(|id, _| ids.contains(id));
         let timers = due.elections.clone();
@@ -397,9 +399,6 @@ impl Updates {
         }
         if notices {
             reports.notices.set(cluster.page.notices.list());
-        }
-        if work {
-            reports.work.set(cluster.page.progress.get());
         }
         if verdict {
             self.set_verdict(cluster.data.verdict());

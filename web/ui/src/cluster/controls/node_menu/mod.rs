@@ -30,6 +30,7 @@ use crate::widgets::control::selector;
 use crate::widgets::focus::{bring_into_view, focus, focus_shown, is_shown};
 use crate::widgets::highlight::all;
 use crate::widgets::input::on_escape;
+use crate::widgets::progress::Working;
 use model::NodeStatus;
 use model::protocol::simulated::ToSimulation;
 use model::worker::inside::DiskPage;
@@ -141,6 +142,9 @@ pub fn NodeActions(
             </div>
             {move || menu.asked.get().map(|verb| view! { <Confirmation menu verb /> })}
             <ActionMessage action=actions.inside hook="menu-told" />
+            <Show when=move || actions.inside.is_waiting()>
+                <Working work=node.controls.work />
+            </Show>
         </div>
     }
 }

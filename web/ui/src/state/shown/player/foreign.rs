@@ -13,7 +13,7 @@ use browser::{clock, deflate};
 use model::Code;
 use model::api::notice::Cause;
 use tab::page::linked_file;
-use tab::page::saved_file::{TRACE_MAX, too_large};
+use tab::page::saved_file::{TRACE_BEGINNING, TRACE_MAX, too_large};
 use view_model::run::Run;
 use view_model::run::trace;
 use view_model::text::node_names;
@@ -31,9 +31,30 @@ fn decode<'a>(name: &str, bytes: &'a [u8]) -> Result<Cow<'a, str>, String> {
     text::decode(bytes, true).map_err(|error| format!("{name} can't be read: {error}."))
 }
 
+/// Refuses files that aren't a trace, and looks only at their beginnings for that.
+pub(super) async fn check_beginnings(files: &[(String, Vec<u8>)]) -> Result<(), String> {
+    let mut is_any_long = false;
+    for (name, bytes) in files {
+        let beginning = deflate::unpacked_beginning(bytes, TRACE_BEGINNING).await;
+        is_any_long |= beginning.len() == TRACE_BEGINNING;
+        if Recording::beginning_of(&decode(name, &beginning)?).is_run() {
+            return Ok(());
+        }
+    }
+    if is_any_long {
+        let mib = TRACE_BEGINNING >> 20;
+        return Err(format!(
+            "{NO_TRACE} The first such line must be within the first {mib} MiB."
+        ));
+    }
+    // Short files are read as a whole, which also shows whether a compressed one is damaged.
+    Ok(())
+}
+
 impl Player {
     /// Reads the run of another program, and gives the page turns meanwhile.
     pub(super) async fn read_trace(self, files: Vec<(String, Vec<u8>)>) -> Result<(), String> {
+        check_beginnings(&files).await?;
         let (mut names, mut contents) = (Vec::new(), Vec::new());
         let mut room = TRACE_MAX;
         for (name, bytes) in files {

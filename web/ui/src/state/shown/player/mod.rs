@@ -254,6 +254,13 @@ impl Recorder for Player {
         Box::pin(self.read_trace(files))
     }
 
+    fn check_trace<'a>(
+        &self,
+        beginnings: &'a [(String, Vec<u8>)],
+    ) -> LocalBoxFuture<'a, Result<(), String>> {
+        Box::pin(foreign::check_beginnings(beginnings))
+    }
+
     fn close(&self) {
         self.close_run();
     }
