@@ -22,6 +22,7 @@ const TAB_PROTOCOLS: &[(u32, u32)] = &[
     (22, 0xfc8ea82f),
     (23, 0xfb5f7de3),
     (24, 0x2c47176a),
+    (25, 0xc583d5a4),
 ];
 const BUILDS: &[(u32, u32)] = &[(18, 0x011ad504), (19, 0xe194301b), (20, 0x059dfc20)];
 

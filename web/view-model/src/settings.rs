@@ -131,7 +131,7 @@ pub fn differences(Differences { nodes, here }: &Differences) -> String {
             .map(|setting| format!("“{}”", labels::label(setting))),
     );
     format!(
-        "{} with another value for {} than this tab. A tab's URL applies only to its own nodes.",
+        "{} with another value for {} than this tab, because another tab hasn't applied the change yet.",
         with_verb(nodes, "runs", "run"),
         labels.join(", ")
     )

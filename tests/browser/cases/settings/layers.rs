@@ -34,18 +34,27 @@ pub async fn a_change_leaves_every_address(case: &Case) -> Result<()> {
     Ok(())
 }
 
-pub async fn unequal_nodes_are_named(case: &Case) -> Result<()> {
+/// The tab with the URL runs no node.
+pub async fn a_urls_settings_reach_all_nodes(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
-    let other = case.open_host("main", "&tick_ms=80", 2).await?;
-    tab.claims("open-settings", "differ").await?;
-    tab.shows_numbers("settings-differ", &[2]).await?;
-    tab.press("settings-make-equal").await?;
-    tab.until("!the('settings-differ')").await?;
-    other
-        .until(&format!(
-            "{TICK} === 50 && !location.search.includes('tick_ms')"
-        ))
-        .await
+    let own = tab.settings().await?;
+    let linked = case
+        .open("main", "&snapshot_entries=5&catchup_entries=2")
+        .await?;
+    tab.until("(await tabraft.settings()).snapshotEntries === 5")
+        .await?;
+    for n in 0..10 {
+        linked.put(&format!("k{n}"), "1").await?;
+    }
+    tab.sees("snapshots", |status| {
+        Ok(status.nodes.iter().all(|node| node.snapshot_index > 5))
+    })
+    .await?;
+    linked.close().await?;
+    tab.until("(await tabraft.settings()).snapshotEntries !== 5")
+        .await?;
+    ensure!(tab.settings().await? == own);
+    Ok(())
 }
 
 pub async fn a_link_opens_the_same_set_up_again(case: &Case) -> Result<()> {

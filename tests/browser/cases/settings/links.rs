@@ -17,6 +17,22 @@ pub async fn a_link_cannot_relax_a_cluster(case: &Case) -> Result<()> {
     first.shows_notices(&[]).await
 }
 
+/// The size with which a URL has created the cluster is no mistake, even after that size has changed.
+pub async fn a_link_cannot_resize_a_cluster(case: &Case) -> Result<()> {
+    let first = case.open_healthy(3, "").await?;
+    let linked = case.open("main", "&nodes=5").await?;
+    ensure!(linked.settings().await?["nodes"] == 3);
+    linked.says("notices", "nodes=5").await?;
+    linked.close().await?;
+
+    first.add_node(None, false).await?;
+    let windows = case.browser.windows().await?;
+    first.call("openTab", json!([2])).await?;
+    let opened = case.opened_tab(&windows).await?;
+    ensure!(opened.settings().await?["nodes"] == 4);
+    opened.shows_notices(&[]).await
+}
+
 pub async fn every_tab_shows_a_relaxed_cluster(case: &Case) -> Result<()> {
     let first = case.open_healthy(3, "&durability=relaxed").await?;
     let window = case.open_host("main", "&view=node", 2).await?;
@@ -51,7 +67,7 @@ pub async fn a_links_settings_end_with_its_tab(case: &Case) -> Result<()> {
     ensure!(before.is_string(), "no settings were stored");
 
     let linked = case.open("main", "&link_loss_pct=3&tick_ms=70").await?;
-    plain.until(&has(3, 60)).await?;
+    plain.until(&has(3, 70)).await?;
     let windows = case.browser.windows().await?;
     linked.call("openTab", json!([2])).await?;
     let moved = case.opened_tab(&windows).await?;

@@ -11,10 +11,11 @@ use tabraft_browser_tests::runner::{ALL, CHROMIUM, Entry};
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of ALL, layers::a_new_cluster_stores_what_it_inherits),
     entry!(CHROMIUM of ALL, layers::a_change_leaves_every_address).quick(),
-    entry!(CHROMIUM of ALL, layers::unequal_nodes_are_named).quick(),
+    entry!(CHROMIUM of ALL, layers::a_urls_settings_reach_all_nodes).quick(),
     entry!(CHROMIUM of ALL, layers::a_link_opens_the_same_set_up_again),
     entry!(CHROMIUM of ALL, layers::the_delay_lies_below_faults),
     entry!(CHROMIUM of ALL, links::a_link_cannot_relax_a_cluster).quick(),
+    entry!(CHROMIUM of ALL, links::a_link_cannot_resize_a_cluster),
     entry!(CHROMIUM of ALL, links::every_tab_shows_a_relaxed_cluster),
     entry!(CHROMIUM of ALL, links::a_links_settings_end_with_its_tab).quick(),
     entry!(CHROMIUM of ALL, links::a_mistyped_link_joins_nothing).quick(),

@@ -182,7 +182,7 @@ pub struct TabEnvelope {
 }
 
 /// The version of the messages between tabs. `tests/core/protocol.rs` fails if they change and this doesn't.
-pub const TAB_PROTOCOL: u32 = 24;
+pub const TAB_PROTOCOL: u32 = 25;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {

@@ -1,5 +1,5 @@
-//! The one owner of a tab's settings. [`in_force`] computes them from four layers: the defaults, the cluster, this tab's URL
-//! and a running activity. Only the visitor's own changes are stored. What a URL sets ends with its tab.
+//! The one owner of a tab's settings. [`in_force`] computes them from three layers: the defaults, the cluster and a running
+//! activity. The cluster's layer has the visitor's own changes, which are stored, and the [`HeldSettings`] of all tabs, which aren't.
 //!
 //! Only a [`Message`] changes a layer. A tab handles its own messages, and sends them to all others.
 
@@ -20,8 +20,8 @@ use crate::{ApiError, Change, Code};
 const REPORTS_MAX: usize = 256;
 
 /// Each layer overrides those before it. Their values were checked when they were read.
-fn in_force(defaults: &Settings, cluster: Change, address: Change, activity: Change) -> Settings {
-    let all = cluster.then(address).then(activity);
+fn in_force(defaults: &Settings, cluster: Change, activity: Change) -> Settings {
+    let all = cluster.then(activity);
     defaults.changed(&all).unwrap_or_else(|_| defaults.clone())
 }
 
@@ -38,14 +38,6 @@ pub(super) fn is_live(parameter: &str) -> bool {
     Setting::live().any(|setting| implies(parameter, setting.name))
 }
 
-/// Whether a parameter applies to all tabs, and not only to the nodes of its own.
-fn is_for_all_tabs(parameter: &str) -> bool {
-    RULE_NAMES
-        .iter()
-        .chain(&LINK_NAMES)
-        .any(|setting| implies(parameter, setting))
-}
-
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
     /// Changes of the cluster's settings. Those that a visitor has just `chosen` leave every address.
@@ -53,10 +45,10 @@ pub enum Message {
         changes: Configured,
         chosen: Change,
     },
-    UrlOpened(SharedUrl),
-    /// Its tab was closed, as this tab has noticed at that time.
-    UrlClosed {
-        opened: Stamp,
+    Held(HeldSettings),
+    /// Their tab has released them or was closed, as this tab has noticed at that time.
+    Released {
+        since: Stamp,
         at_ms: u64,
     },
     /// It has begun, or has new conditions.
@@ -70,10 +62,11 @@ pub enum Message {
     },
 }
 
-/// The settings that one tab's URL gives to all tabs. They override earlier changes for as long as that tab is open.
+/// Settings that one tab gives to all tabs, such as those of its URL. They override earlier changes for as long as that tab
+/// holds their lock.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct SharedUrl {
-    pub opened: Stamp,
+pub struct HeldSettings {
+    pub since: Stamp,
     settings: Change,
 }
 
@@ -91,13 +84,11 @@ pub struct Layers {
     stored: Change,
     changes: Configured,
     /// The cluster's layer also has these, of all open tabs, but they aren't stored.
-    shared_urls: Vec<SharedUrl>,
-    /// When one of their tabs was last opened or closed.
-    urls_changed_ms: u64,
+    held: Vec<HeldSettings>,
+    /// When one of them last began or ended.
+    held_changed_ms: u64,
     /// The values that this tab's URL implies, without the settings that a visitor has changed since.
     url: Change,
-    /// The part of the URL that is shared with all tabs. The rest is the URL's layer.
-    for_all_tabs: Change,
     activities: Vec<Activity>,
     /// The measurement whose conditions a visitor's change has ended.
     interrupted: Option<ActivityId>,
@@ -111,20 +102,14 @@ impl Layers {
     /// `url` was read from an address with these parameters.
     pub fn new<'a>(url: Settings, parameters: impl Iterator<Item = &'a str>) -> Self {
         let parameters = Vec::from_iter(parameters);
-        let implied_by = |is_wanted: fn(&str) -> bool| {
-            Change::to(&url).only(|name| {
-                let gives = |parameter: &&str| is_wanted(parameter) && implies(parameter, name);
-                parameters.iter().any(gives)
-            })
-        };
+        let is_given = |name: &str| parameters.iter().any(|parameter| implies(parameter, name));
         Self {
             defaults: url.clone(),
             stored: Change::default(),
             changes: Configured::default(),
-            shared_urls: Vec::new(),
-            urls_changed_ms: 0,
-            url: implied_by(|_| true),
-            for_all_tabs: implied_by(is_for_all_tabs),
+            held: Vec::new(),
+            held_changed_ms: 0,
+            url: Change::to(&url).only(|name| is_given(name) && url.why_ignored(name).is_none()),
             activities: Vec::new(),
             interrupted: None,
             newest_ms: 0,
@@ -154,7 +139,6 @@ impl Layers {
         in_force(
             &self.defaults,
             self.cluster(),
-            self.url.only(|name| !self.for_all_tabs.has(name)),
             conditions.unwrap_or_default(),
         )
     }
@@ -168,8 +152,8 @@ impl Layers {
 
     fn cluster(&self) -> Change {
         let mut changes = self.changes.clone();
-        for url in &self.shared_urls {
-            changes.set(&url.opened, url.settings.clone());
+        for held in &self.held {
+            changes.set(&held.since, held.settings.clone());
         }
         self.stored.clone().then(changes.all())
     }
@@ -181,13 +165,18 @@ impl Layers {
         self.changes.all().only(is_implied).then(self.url.clone())
     }
 
-    pub fn has_shared_url(&self, opened: &Stamp) -> bool {
-        self.shared_urls.iter().any(|url| url.opened == *opened)
+    /// The settings that this tab's URL gives to all tabs.
+    pub fn of_url(&self) -> Change {
+        self.url.clone()
+    }
+
+    pub fn is_held(&self, since: &Stamp) -> bool {
+        self.held.iter().any(|held| held.since == *since)
     }
 
     /// When a visitor or a URL last changed a setting, in any tab, in Unix milliseconds. 0 if this tab knows of no change.
     pub fn changed_ms(&self) -> f64 {
-        self.changes.newest().max(self.urls_changed_ms) as f64
+        self.changes.newest().max(self.held_changed_ms) as f64
     }
 
     /// The last activity whose tab has reported its end, and the time of that end.
@@ -304,12 +293,12 @@ impl Layers {
         messages
     }
 
-    /// The part of this tab's URL that applies to all tabs, if there is any.
-    pub fn share_url(&self, now_ms: f64, tab: &TabId) -> Option<SharedUrl> {
-        (!self.for_all_tabs.is_empty()).then(|| SharedUrl {
-            opened: self.stamp(now_ms, tab),
-            settings: self.for_all_tabs.clone(),
-        })
+    /// Settings that all tabs have until this one releases them.
+    pub fn hold(&self, now_ms: f64, tab: &TabId, settings: Change) -> HeldSettings {
+        HeldSettings {
+            since: self.stamp(now_ms, tab),
+            settings,
+        }
     }
 
     /// Replaces the conditions of an activity.
@@ -356,7 +345,7 @@ impl Layers {
         };
         [changed]
             .into_iter()
-            .chain(self.shared_urls.iter().cloned().map(Message::UrlOpened))
+            .chain(self.held.iter().cloned().map(Message::Held))
             .chain(self.activities.iter().cloned().map(Message::Activity))
             .collect()
     }
@@ -380,10 +369,10 @@ impl Layers {
     pub fn handle(&mut self, message: Message) -> Result<(), String> {
         match message {
             Message::Changed { changes, chosen } => self.on_changed(changes, &chosen)?,
-            Message::UrlOpened(url) => self.on_url_opened(url)?,
-            Message::UrlClosed { opened, at_ms } => {
-                self.shared_urls.retain(|url| url.opened != opened);
-                self.urls_changed_ms = self.urls_changed_ms.max(at_ms);
+            Message::Held(held) => self.on_held(held)?,
+            Message::Released { since, at_ms } => {
+                self.held.retain(|held| held.since != since);
+                self.held_changed_ms = self.held_changed_ms.max(at_ms);
             }
             Message::Activity(activity) => self.on_activity(activity)?,
             Message::Ended(id, at_ms) => {
@@ -417,12 +406,12 @@ impl Layers {
         Ok(())
     }
 
-    fn on_url_opened(&mut self, url: SharedUrl) -> Result<(), String> {
-        self.defaults.changed(&url.settings)?;
-        if !self.has_shared_url(&url.opened) {
-            self.newest_ms = self.newest_ms.max(url.opened.0);
-            self.urls_changed_ms = self.urls_changed_ms.max(url.opened.0);
-            self.shared_urls.push(url);
+    fn on_held(&mut self, held: HeldSettings) -> Result<(), String> {
+        self.defaults.changed(&held.settings)?;
+        if !self.is_held(&held.since) {
+            self.newest_ms = self.newest_ms.max(held.since.0);
+            self.held_changed_ms = self.held_changed_ms.max(held.since.0);
+            self.held.push(held);
         }
         Ok(())
     }

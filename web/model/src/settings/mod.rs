@@ -4,6 +4,7 @@ pub mod activity;
 pub mod address;
 mod behaviour;
 pub mod change;
+pub mod ignored;
 pub mod labels;
 pub mod layers;
 pub mod merged;
@@ -284,19 +285,22 @@ impl Settings {
             settings.disk_handover = false;
         }
         let for_simulation = target::for_simulation(&parameters);
-        for (name, value) in parameters {
-            let Err(why) = settings.set(&name, &value) else {
+        let mut valid = Vec::new();
+        for (name, value) in &parameters {
+            let Err(why) = settings.set(name, value) else {
+                valid.push(name.as_str());
                 continue;
             };
-            if let Some(sentence) = target::unclear(&name, &value, &why) {
+            if let Some(sentence) = target::unclear(name, value, &why) {
                 settings.unclear_target.get_or_insert(sentence);
                 continue;
             }
-            has_invalid |= is_ours(&name);
-            if is_strict || is_ours(&name) {
-                notices.push(bad_parameter(&name, &value, &why));
+            has_invalid |= is_ours(name);
+            if is_strict || is_ours(name) {
+                notices.push(bad_parameter(name, value, &why));
             }
         }
+        notices.extend(settings.drop_ignored(&valid));
         if settings.is_paper && !has_tick {
             settings.tick_ms = settings.usual_tick_ms();
         }
@@ -304,7 +308,12 @@ impl Settings {
             settings.simulation.speed = SLOW;
         }
         if let Some(logs) = &settings.simulation.logs {
-            settings.nodes = logs.terms().len() as u64;
+            let count = logs.terms().len() as u64;
+            if valid.contains(&"nodes") && settings.nodes != count {
+                let nodes = settings.nodes.to_string();
+                notices.push(ignored::notice("nodes", &nodes, "each log makes one node"));
+            }
+            settings.nodes = count;
         }
         if settings.simulation.puzzle.is_some() {
             (settings.engine, settings.is_paper) = (Engine::Simulated, true);
@@ -324,14 +333,13 @@ impl Settings {
         }
         if let Some(reason) = settings.refuses_archive().filter(|_| settings.archive) {
             settings.archive = false;
-            notices.push(format!(
-                "The address says archive=on. It was ignored, because {reason}."
-            ));
+            notices.push(ignored::notice("archive", "on", reason));
         }
         // A power cut could take committed entries from relaxed nodes, and leave them in the archive.
         if settings.archive && settings.durability == Durability::Relaxed {
             settings.durability = Durability::Strict;
-            notices.push("The URL says durability=relaxed. It was ignored, because a cluster with an archive must flush every write.".to_owned());
+            let reason = "a cluster with an archive must flush every write";
+            notices.push(ignored::notice("durability", "relaxed", reason));
         }
         if settings.view == View::Node && settings.own_node().is_none() {
             settings.view = View::All;

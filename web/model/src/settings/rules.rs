@@ -7,7 +7,7 @@ use super::{Engine, Revive, Settings};
 use crate::Flapping;
 use crate::settings::change::{Change, Conditions};
 
-/// The settings on which all nodes of a cluster agree, even if only one tab's URL names them.
+/// The settings that make up the nodes' [`Rules`].
 pub const RULE_NAMES: [&str; 3] = ["rules", "pre_vote", "check_quorum"];
 /// Real nodes with the paper's rules time out after 2 to 4 seconds, so that people can act in between.
 const PAPER_TICK_MS: u64 = 200;

@@ -3,20 +3,26 @@
 //! Every tab stores all changes that it knows of. So if several tabs change settings at the same time, the last one to
 //! write has all of them.
 
+use std::pin::pin;
+
+use futures_channel::oneshot;
+use futures_util::future::{pending, select};
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
 
 use super::nodes::Nodes;
 use super::peers::Peers;
-use crate::page::{address, stored_settings};
+use crate::page::{address, reload, stored_settings};
 use browser::clock::wall_ms;
 use browser::lock::{self, Mode};
 use model::api::notice::Cause;
+use model::api::status::NODES_MAX;
 use model::protocol::messages::TabMessage;
 use model::protocol::names;
 use model::recording::event::Occurrence;
 use model::settings::activity::{Activity, Kind};
-use model::settings::layers::{Differences, Message};
+use model::settings::ignored;
+use model::settings::layers::{Differences, HeldSettings, Message};
 use model::settings::merged::Stamp;
 use model::{ApiError, Change, Update};
 
@@ -27,6 +33,11 @@ const TAKE_OVER_MS: u32 = 3_000;
 pub struct LiveSettings {
     pub(super) peers: &'static Peers,
     pub(super) nodes: &'static Nodes,
+}
+
+/// The settings that [`LiveSettings::hold`] has applied. They end when this is dropped, or when its tab ends.
+pub struct Hold {
+    _release: oneshot::Sender<()>,
 }
 
 impl LiveSettings {
@@ -86,20 +97,27 @@ impl LiveSettings {
         {
             self.end_with_lock(activity.clone());
         }
-        if let Message::UrlOpened(url) = &message
-            && !self.peers.page.layers().has_shared_url(&url.opened)
+        if let Message::Held(held) = &message
+            && !self.peers.page.layers().is_held(&held.since)
         {
-            spawn_local(self.end_with_tab(url.opened.clone()));
+            spawn_local(self.release_with_lock(held.since.clone()));
         }
         self.apply(message);
     }
 
-    /// Ends the settings of another tab's URL once that tab is closed.
-    async fn end_with_tab(self, opened: Stamp) {
-        let name = names::shared_url_lock(&self.peers.page.name, &opened.1);
-        drop(lock::acquire(&name, Mode::Shared).await);
+    /// Ends the settings that another tab holds, once their lock is free.
+    async fn release_with_lock(self, since: Stamp) {
+        drop(lock::acquire(&self.lock_name(&since), Mode::Shared).await);
+        self.release(since);
+    }
+
+    fn release(self, since: Stamp) {
         let at_ms = wall_ms() as u64;
-        self.apply(Message::UrlClosed { opened, at_ms });
+        self.apply(Message::Released { since, at_ms });
+    }
+
+    fn lock_name(self, (since_ms, tab): &Stamp) -> String {
+        names::shared_url_lock(&self.peers.page.name, &format!("{since_ms}:{tab}"))
     }
 
     /// Ends an activity in this tab once nobody holds its lock.
@@ -158,6 +176,13 @@ impl LiveSettings {
         }
     }
 
+    /// Keeps the URL's `nodes` true. A simulation keeps its URL, because a reload begins it again.
+    pub(super) fn on_members(self) {
+        if !self.peers.page.capabilities.time {
+            address::update_size(self.size());
+        }
+    }
+
     /// Answers a new tab.
     pub(crate) fn greet(self) {
         let messages = self.peers.page.layers().greeting();
@@ -167,25 +192,75 @@ impl LiveSettings {
         self.report();
     }
 
-    /// Shares those settings of the URL that apply to all tabs, for as long as this tab is open.
+    /// Gives the settings of the URL to all tabs, for as long as this tab is open.
     pub(super) fn open(self) {
-        let Some(connection) = self.peers.connection() else {
-            return;
-        };
         let page = self.peers.page;
-        let shared = page.layers().share_url(wall_ms(), &connection.tabs.tab);
-        let Some(message) = shared.map(Message::UrlOpened) else {
-            return page.updates.publish(Update::Settings);
+        if !page.capabilities.time {
+            self.follow_record();
+        }
+        let settings = page.layers().of_url();
+        if settings.is_empty() {
+            page.updates.publish(Update::Settings);
+        } else {
+            std::mem::forget(self.hold(settings));
+        }
+    }
+
+    /// A cluster gets its size and its archive when it is created. Says so if the URL asks for something else.
+    fn follow_record(self) {
+        let page = self.peers.page;
+        let url = address::current();
+        let ignore = |name: &str, value: &str, reason: &str| {
+            let notice = ignored::notice(name, value, reason);
+            page.notices.add(Cause::BadParameter, &notice);
         };
-        self.apply(message.clone());
+        let size = self.size();
+        let asked = page.settings().nodes;
+        // A restore can change the size, and then reloads all tabs.
+        if asked != size
+            && url.get("nodes") == Some(asked.to_string().as_str())
+            && reload::is_new_visit()
+        {
+            let reason = format!("this cluster already exists, and its size is {size}");
+            ignore("nodes", &asked.to_string(), &reason);
+        }
+        if url.get("archive") == Some("off") && page.settings().archive {
+            ignore("archive", "off", "this cluster was created with an archive");
+        }
+        page.settings
+            .borrow_mut()
+            .overrule(|settings| settings.nodes = size);
+        self.on_members();
+    }
+
+    /// The number of members, as a valid value of `nodes`.
+    fn size(self) -> u64 {
+        (self.peers.state().record.members.len() as u64).clamp(1, NODES_MAX)
+    }
+
+    /// Applies temporary settings in all tabs, without storing them. Returns `None` if this tab hasn't joined its cluster.
+    pub fn hold(self, settings: Change) -> Option<Hold> {
+        let tab = &self.peers.connection()?.tabs.tab;
+        let held = self.peers.page.layers().hold(wall_ms(), tab, settings);
+        self.apply(Message::Held(held.clone()));
+        let (release, released) = oneshot::channel();
         spawn_local(async move {
-            let name = names::shared_url_lock(&page.name, &connection.tabs.tab);
-            // In a room, the lock is lost whenever the connection is.
-            while let Ok(Some(held)) = lock::acquire(&name, Mode::Wait).await {
-                self.peers.send(TabMessage::Settings(message.clone()));
-                held.lost().await;
-            }
+            select(pin!(self.announce_while_locked(&held)), released).await;
+            self.release(held.since);
         });
+        Some(Hold { _release: release })
+    }
+
+    /// Takes the lock of these settings, and tells the other tabs. It never returns, and holds the lock until it is dropped.
+    async fn announce_while_locked(self, held: &HeldSettings) {
+        let name = self.lock_name(&held.since);
+        // In a room, the lock is lost whenever the connection is.
+        while let Ok(Some(lock)) = lock::acquire(&name, Mode::Wait).await {
+            self.peers
+                .send(TabMessage::Settings(Message::Held(held.clone())));
+            lock.lost().await;
+        }
+        pending().await
     }
 
     /// Applies the settings that were stored for this cluster.

@@ -157,7 +157,7 @@ impl<'a> Run<'a> {
         if was_counting {
             self.control.counter.switch(false).await?;
         }
-        // All nodes get this tab's settings, whatever their own addresses say.
+        // A tab that opens or closes with settings in its URL must not change them.
         let own = Change::to(&self.measure.page.layers().own());
         self.set_conditions(own.clone()).await?;
         if plan.rows.is_empty() {

@@ -27,6 +27,16 @@ pub fn set_settings(settings: &Change) {
     replace(&current().with_settings(settings).write());
 }
 
+/// Updates the cluster's size if the page's URL names one, because the tabs that this one opens get a copy of that URL.
+pub(crate) fn update_size(nodes: u64) {
+    let mut address = current();
+    let nodes = nodes.to_string();
+    if address.get("nodes").is_some_and(|named| named != nodes) {
+        address.set("nodes", &nodes);
+        replace(&address.write());
+    }
+}
+
 /// Changes which nodes this tab's URL names. Without any, the tab hosts what no other does.
 pub fn set_host(ids: &[u64]) {
     let mut address = current();

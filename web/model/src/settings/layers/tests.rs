@@ -27,9 +27,8 @@ struct Tab {
     watched: Vec<ActivityId>,
     /// The URLs of other tabs for whose locks it waits.
     watched_urls: Vec<Stamp>,
-    /// What its URL sets for its own nodes and for all tabs, and the visitor hasn't changed since.
+    /// What its URL sets, and the visitor hasn't changed since.
     typed: Change,
-    typed_for_all: Change,
 }
 
 #[derive(Default)]
@@ -45,7 +44,7 @@ struct World {
     running: Option<Activity>,
     /// Whether tabs act while messages are still on their way.
     has_delays: bool,
-    /// How often a measurement's conditions were confirmed, and how often nodes differed.
+    /// How often a measurement's conditions were confirmed, and how often nodes differed because a message was on its way.
     seen: [u32; 2],
 }
 
@@ -132,15 +131,15 @@ impl World {
         let message = match next {
             Due::Message(place) => tab.inbox.remove(place).1,
             Due::FreeLock(place) => Message::Ended(tab.watched.remove(place), None),
-            Due::ClosedUrl(place) => Message::UrlClosed {
-                opened: tab.watched_urls.remove(place),
+            Due::ClosedUrl(place) => Message::Released {
+                since: tab.watched_urls.remove(place),
                 at_ms: self.now_ms as u64,
             },
         };
-        if let Message::UrlOpened(url) = &message
-            && !tab.layers.has_shared_url(&url.opened)
+        if let Message::Held(url) = &message
+            && !tab.layers.is_held(&url.since)
         {
-            tab.watched_urls.push(url.opened.clone());
+            tab.watched_urls.push(url.since.clone());
         }
         if let Message::Activity(activity) = &message
             && tab.layers.activity(&activity.id).is_none()
@@ -165,16 +164,11 @@ impl World {
         let (id, at) = (self.now_ms.to_string(), self.tabs.len());
         let mut layers = Layers::new(address.settings().0, address.names());
         layers.restore(self.storage.clone()).unwrap();
-        let shared = layers.share_url(self.now_ms, &id);
-        // As documented: rules bring their tick, and they and the links apply to all tabs.
-        let (values, has) = (Change::to(&address.settings().0), |name: &str| {
-            address.get(name).is_some()
-        });
-        let typed_for_all = values.only(|name| match name {
-            "tick_ms" => has("rules"),
-            "rules" | "pre_vote" | "check_quorum" => has("rules") || has(name),
-            "link_delay_ms" => has(name),
-            _ => false,
+        let url = layers.hold(self.now_ms, &id, layers.of_url());
+        // As documented: rules bring their tick and their two switches.
+        let has = |name: &str| address.get(name).is_some();
+        let typed = Change::to(&address.settings().0).only(|name| {
+            has(name) || has("rules") && ["tick_ms", "pre_vote", "check_quorum"].contains(&name)
         });
         self.tabs.push(Tab {
             id,
@@ -182,8 +176,7 @@ impl World {
             inbox: Vec::new(),
             watched: Vec::new(),
             watched_urls: Vec::new(),
-            typed: values.only(|name| has(name) && !typed_for_all.has(name)),
-            typed_for_all,
+            typed,
             address,
         });
         for other in 0..at {
@@ -192,9 +185,7 @@ impl World {
             }
             self.report(other);
         }
-        if let Some(url) = shared {
-            self.publish(at, Message::UrlOpened(url));
-        }
+        self.publish(at, Message::Held(url));
     }
 
     fn open_typed(&mut self) {
@@ -209,7 +200,6 @@ impl World {
         self.chosen = self.chosen.clone().then(choice.clone());
         for tab in &mut self.tabs {
             tab.typed = tab.typed.only(|name| !choice.has(name));
-            tab.typed_for_all = tab.typed_for_all.only(|name| !choice.has(name));
         }
     }
 
@@ -415,12 +405,11 @@ impl World {
             .and_then(|(at, id)| self.tabs[at].layers.activity(&id).cloned());
         assert_eq!(self.storage, Settings::default().less(&self.chosen));
         for at in 0..self.tabs.len() {
-            let Tab { layers, typed, .. } = &self.tabs[at];
+            let layers = &self.tabs[at].layers;
             // The tabs are in the order in which they were opened.
-            let for_all = self.tabs.iter().map(|tab| tab.typed_for_all.clone());
+            let typed = self.tabs.iter().map(|tab| tab.typed.clone());
             let expected = Change::to(&Settings::default())
-                .then(for_all.fold(self.chosen.clone(), Change::then))
-                .then(typed.clone());
+                .then(typed.fold(self.chosen.clone(), Change::then));
             assert_eq!(Change::to(&layers.own()), expected);
             assert_eq!(layers.activities(), running.as_slice());
             let conditions = running
@@ -458,13 +447,13 @@ fn run_seeds(has_delays: bool, seeds: u64, steps: usize) -> [u32; 2] {
 #[test]
 fn the_last_choice_returns_and_no_row_names_what_a_node_lacks() {
     let seen = run_seeds(false, 200, 70);
-    assert!(seen.iter().all(|count| *count > 500), "{seen:?}");
+    assert!(seen.iter().all(|count| *count > 200), "{seen:?}");
 }
 
 #[test]
 fn tabs_agree_although_messages_are_late_and_reordered() {
     let seen = run_seeds(true, 100, 100);
-    assert!(seen.iter().all(|count| *count > 200), "{seen:?}");
+    assert!(seen.iter().all(|count| *count > 30), "{seen:?}");
 }
 
 #[test]

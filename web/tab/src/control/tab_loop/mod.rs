@@ -148,7 +148,10 @@ impl Loop {
                     spawn_local(control.members.record_removal(node, membership::TIMEOUT_MS));
                 }
             }
-            Action::RecordChanged(renamed) => control.on_record(&renamed),
+            Action::RecordChanged(renamed) => {
+                control.settings.on_members();
+                control.on_record(&renamed);
+            }
             Action::RecordJoined(node) => spawn_local(async move {
                 if let Err(error) = peers.record_joined(node).await {
                     peers.report(node, Occurrence::Problem(error));

@@ -31,7 +31,9 @@ pub fn stopped_copy_link(
     has_crashed: impl Fn(u64) -> bool,
 ) -> Result<String, ApiError> {
     let mut parameters = settings.unusual();
-    parameters.retain(|(name, _)| !matches!(*name, "cluster" | "nodes" | "archive"));
+    let is_for_real_nodes =
+        |name| ["cluster", "nodes", "archive", "durability", "revive"].contains(&name);
+    parameters.retain(|(name, _)| !is_for_real_nodes(*name));
     let ids = |wanted: &dyn Fn(&NodeStatus) -> bool| {
         Vec::from_iter(
             status

@@ -12,7 +12,6 @@ use self::presets::Presets;
 use self::submenu::{Submenu, Submenus};
 use crate::cluster::controls::Controls;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use model::Change;
 use model::settings::{ALL, Settings};
 use view_model::settings::{form, labels};
 
@@ -93,19 +92,12 @@ pub fn SettingsForm(controls: Controls, viewing: Memo<bool>, children: Children)
 /// Says so if nodes don't run with what the form shows.
 #[component]
 fn Unequal(controls: Controls) -> impl IntoView {
-    let action = ActionStatus::keeping();
     let is_measuring = move || {
         controls
             .activities
             .read()
             .iter()
             .any(|activity| activity.kind.is_measurement())
-    };
-    let make_equal = move |_| {
-        let differing = controls.differences.get_untracked().here;
-        action.run(controls.configure(
-            Change::to(&controls.editable.get_untracked()).only(|name| differing.has(name)),
-        ));
     };
     view! {
         <Show when=is_measuring>
@@ -114,13 +106,9 @@ fn Unequal(controls: Controls) -> impl IntoView {
             </p>
         </Show>
         <Show when=move || !controls.differences.read().nodes.is_empty()>
-            <div class="part" data-testid="settings-differ">
-                <p>{move || view_model::settings::differences(&controls.differences.read())}</p>
-                <button type="button" data-testid="settings-make-equal" on:click=make_equal>
-                    "Use these settings for all nodes"
-                </button>
-                <ActionMessage action />
-            </div>
+            <p class="part" data-testid="settings-differ">
+                {move || view_model::settings::differences(&controls.differences.read())}
+            </p>
         </Show>
     }
 }
