@@ -16,7 +16,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, suggestions::three_presses_give_two_leaders),
     entry!(
         CHROMIUM,
-        suggestions::closed_windows_leave_no_setting_unmentioned
+        suggestions::closed_windows_leave_no_setting_behind
     ),
     entry!(CHROMIUM of ALL, self::view_of_a_node),
     entry!(CHROMIUM, self::windows_fail_at_random),
@@ -216,7 +216,7 @@ pub async fn view_of_a_node(case: &Case) -> Result<()> {
 
 /// Windows are closed, reopened, paused and cut off at random, and no acknowledged write is lost.
 pub async fn windows_fail_at_random(case: &Case) -> Result<()> {
-    let seed = case.seed.unwrap_or_else(|| fastrand::u64(..1_000_000));
+    let seed = fastrand::u64(..1_000_000);
     println!("  {}: seed {seed}", case.name);
     let mut random = fastrand::Rng::with_seed(seed);
     let page = case.open_healthy(3, "&tick_ms=100").await?;

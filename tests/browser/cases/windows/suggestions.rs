@@ -5,6 +5,11 @@ use crate::header::Header;
 use tabraft_browser_tests::prelude::*;
 
 use crate::views::results::has_row;
+
+fn check_quorum_is(value: &str) -> String {
+    format!("(await tabraft.settings()).checkQuorum === '{value}'")
+}
+
 /// Afterwards, all windows suggest the next experiment, also the one that was reopened.
 pub async fn four_presses_show_a_failover(case: &Case) -> Result<()> {
     let page = case.open_at(&case.server.page("")).await?;
@@ -33,7 +38,7 @@ pub async fn four_presses_show_a_failover(case: &Case) -> Result<()> {
     Ok(())
 }
 
-/// The windows then offer to switch check quorum on again. With that setting, a cut-off leader says why it steps down.
+/// Check quorum returns once the old leader is reconnected. With that setting, a cut-off leader says why it steps down.
 pub async fn three_presses_give_two_leaders(case: &Case) -> Result<()> {
     let page = case.open_healthy(3, "&tick_ms=100").await?;
     let windows = open_all(case, &page, 3).await?;
@@ -52,11 +57,8 @@ pub async fn three_presses_give_two_leaders(case: &Case) -> Result<()> {
     }
 
     window.press("help").await?;
-    other.claims("outside", "RestoreCheckQuorum").await?;
-    other.press("suggested-setting").await?;
     other.claims("outside", "CutOffFollower").await?;
-    let settings = other.settings().await?;
-    ensure!(settings["checkQuorum"] == "auto", "{settings}");
+    other.until(&check_quorum_is("auto")).await?;
 
     let leader = page.healthy(3).await?;
     let window = &windows[leader as usize - 1];
@@ -66,7 +68,7 @@ pub async fn three_presses_give_two_leaders(case: &Case) -> Result<()> {
 }
 
 /// The visitor leaves in the middle of the experiment with two leaders.
-pub async fn closed_windows_leave_no_setting_unmentioned(case: &Case) -> Result<()> {
+pub async fn closed_windows_leave_no_setting_behind(case: &Case) -> Result<()> {
     let page = case.open_healthy(3, "&tick_ms=200").await?;
     let windows = open_all(case, &page, 3).await?;
     windows[0].press("skip-suggestion").await?;
@@ -76,9 +78,13 @@ pub async fn closed_windows_leave_no_setting_unmentioned(case: &Case) -> Result<
     ensure!(violations.is_empty(), "{violations:#?}");
     windows[0].press("suggested-setting").await?;
     windows[0].says("outside", "Cut off").await?;
+    page.until(&check_quorum_is("off")).await?;
     windows[0].press("outside-bring-back").await?;
     are_closed(case, &windows).await?;
     page.shows_notices(&[]).await?;
     has_row(&page, "check_quorum=off").await?;
-    has_row(&page, "CounterStopped").await
+    has_row(&page, "CounterStopped").await?;
+    page.until(&check_quorum_is("auto")).await?;
+    page.reload().await?;
+    page.until(&check_quorum_is("auto")).await
 }

@@ -19,8 +19,6 @@ pub enum Suggestion {
     #[default]
     CloseLeader,
     TwoLeaders,
-    /// Undoes the setting that [`Self::TwoLeaders`] has changed.
-    RestoreCheckQuorum,
     CutOffFollower,
     LoseMajority,
     Finished,
@@ -40,16 +38,15 @@ pub struct Observed<'a> {
 pub struct Prompt {
     pub suggestion: Suggestion,
     pub text: String,
-    /// The label of a button, and the settings that it changes.
+    /// The label of a button, and the temporary settings that it applies.
     pub button: Option<(&'static str, Change)>,
     pub can_skip: bool,
 }
 
 impl Suggestion {
-    const IN_ORDER: [Self; 6] = [
+    const IN_ORDER: [Self; 5] = [
         Self::CloseLeader,
         Self::TwoLeaders,
-        Self::RestoreCheckQuorum,
         Self::CutOffFollower,
         Self::LoseMajority,
         Self::Finished,
@@ -87,11 +84,16 @@ impl Suggestion {
                     && !cluster.settings.rules().check_quorum
                     && running_leaders(cluster.status).len() > 1
             }
-            Self::RestoreCheckQuorum => cluster.settings.check_quorum != Some(false),
             Self::CutOffFollower => has_cut_off_node,
             Self::LoseMajority => cluster.summary.badge == Badge::NoQuorum,
             Self::Finished => false,
         }
+    }
+
+    /// Whether the temporary settings of a button still apply. They outlast their suggestion until its fault is repaired, so that
+    /// the visitor can look at the result.
+    pub fn keeps_settings(self, cluster: Observed<'_>) -> bool {
+        self == Self::TwoLeaders || cluster.summary.badge != Badge::Healthy
     }
 
     /// `None` while the cluster isn't healthy.
@@ -105,15 +107,14 @@ impl Suggestion {
         } else {
             self
         };
-        let set_check_quorum = |label, value| Some((label, Change::of(&[("check_quorum", value)])));
         let (text, button) = match suggestion {
             Self::CloseLeader => (
                 "Try this: close the leader's window, and see whether the writes go on.",
                 None,
             ),
             Self::TwoLeaders if cluster.settings.rules().check_quorum => (
-                "To see two leaders, switch off “check quorum”. It makes a cut-off leader step down.",
-                set_check_quorum("Switch it off", "off"),
+                "To see two leaders, switch off “check quorum” for now. It makes a cut-off leader step down.",
+                Some(("Switch it off", Change::of(&[("check_quorum", "off")]))),
             ),
             Self::TwoLeaders => (
                 concat!(
@@ -122,17 +123,6 @@ impl Suggestion {
                     "” in the leader's window."
                 ),
                 None,
-            ),
-            Self::RestoreCheckQuorum => (
-                "The setting “check quorum” is still off, so a cut-off leader doesn't step down.",
-                set_check_quorum(
-                    "Switch it on",
-                    if cluster.settings.is_paper {
-                        "on"
-                    } else {
-                        "auto"
-                    },
-                ),
             ),
             Self::CutOffFollower => (
                 concat!(

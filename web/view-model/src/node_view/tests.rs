@@ -245,7 +245,7 @@ fn a_link_that_is_cut_one_way_names_its_direction() {
 }
 
 #[test]
-fn the_suggestion_of_two_leaders_is_followed_by_undoing_its_setting() {
+fn the_setting_for_two_leaders_ends_when_their_fault_is_repaired() {
     let reports = [
         report(1, Role::Leader, 2, 9),
         report(2, Role::Leader, 3, 9),
@@ -292,10 +292,17 @@ fn the_suggestion_of_two_leaders_is_followed_by_undoing_its_setting() {
     assert!(!is_done(Suggestion::TwoLeaders, &split, &usual));
     assert!(is_done(Suggestion::TwoLeaders, &split, &changed));
 
-    let undo = Suggestion::TwoLeaders.next();
-    assert!(!is_done(undo, &healthy, &changed));
-    assert!(is_done(undo, &healthy, &usual));
-    assert_eq!(press(undo, &changed).as_ref(), Some(&usual));
+    let keeps_settings = |suggestion: Suggestion, summary| {
+        suggestion.keeps_settings(Observed {
+            status: &status,
+            summary,
+            settings: &changed,
+            failover: None,
+        })
+    };
+    assert!(keeps_settings(Suggestion::TwoLeaders, &healthy));
+    assert!(keeps_settings(Suggestion::TwoLeaders.next(), &split));
+    assert!(!keeps_settings(Suggestion::TwoLeaders.next(), &healthy));
 
     assert_eq!(
         headline(1, &status, Badge::Degraded, &WindowStatus::default(), None).unwrap(),

@@ -85,7 +85,7 @@ pub fn Outside(
         if let Some((_, change)) = setting_button.get_untracked() {
             // The button is about to disappear.
             focus_where_it_is(words.get_untracked().as_ref());
-            action.run(controls.configure(change));
+            suggestions.apply(change);
         }
     };
     let claims = move || Some(prompt.get()?.suggestion.name());
