@@ -282,6 +282,11 @@ impl Row {
         self.effects.iter().map(|(_, effect)| effect)
     }
 
+    /// Whether it is a change of settings that has had no consequences.
+    pub fn is_only_settings(&self) -> bool {
+        matches!(self.cause, Cause::Settings { .. }) && self.effects.is_empty()
+    }
+
     /// Its elections, each with the time of the victory, oldest first.
     pub fn elections(&self) -> impl DoubleEndedIterator<Item = (f64, &Election)> {
         self.effects

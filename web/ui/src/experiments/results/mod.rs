@@ -27,7 +27,7 @@ use view_model::text::figures::count;
 const LOW_WINDOW: &str = "(min-width: 720px) and (max-height: 719px)";
 const ROWS_IN_VIEW: usize = 4;
 
-/// The list is hidden while it has no rows.
+/// The list takes the place of the welcome, so it stays hidden while the visitor has only changed settings.
 #[component]
 pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> impl IntoView {
     let shown = player.shown;
@@ -43,6 +43,10 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
     });
     let has_news = move || is_held.get() && *current.read() != *rows.read();
     let newest = Memo::new(move |_| rows.read().last().map(|row| row.id));
+    let is_shown = Memo::new(move |_| {
+        let is_wanted = |row: &Row| !row.is_only_settings() || Some(row.id) == chosen.get();
+        rows.read().iter().any(is_wanted)
+    });
     let is_low = RwSignal::new(matches_media(LOW_WINDOW));
     let resizes = window_event_listener(ev::resize, move |_| {
         set_if_changed(is_low, matches_media(LOW_WINDOW))
@@ -122,7 +126,7 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
             class:all=shows_all
             data-testid="results"
             aria-labelledby="results-title"
-            hidden=move || newest.get().is_none()
+            hidden=move || !is_shown.get()
         >
             <div class="head">
                 <h2 id="results-title">"What happened"</h2>

@@ -15,3 +15,12 @@ pub fn id(shown: Shown) -> &'static str {
         "leader-crash"
     }
 }
+
+/// The label of the button that starts it. It has the title under which *Learn* lists that experiment.
+pub fn label(shown: Shown) -> &'static str {
+    if id(shown) == WITH_TABS {
+        "Two-minute tour"
+    } else {
+        "Try “The leader crashes”"
+    }
+}

@@ -21,6 +21,7 @@ use model::recording::refusal;
 use model::settings::Settings;
 use tab::page::reload::is_reload;
 use view_model::navigation::open::{Layer, Menu};
+use view_model::results::row::Row;
 use view_model::summary::Summary;
 use view_model::welcome::{Introduction, Place};
 
@@ -44,7 +45,14 @@ pub fn Welcome(
     let action = ActionStatus::passing().until_any_action();
     let has_question = !settings.question.is_empty();
     let is_exercise = move || has_question || shown.is_paper.get();
-    let has_rows = Memo::new(move |_| !controls.results.shown.read().is_empty());
+    let has_rows = Memo::new(move |_| {
+        !controls
+            .results
+            .shown
+            .read()
+            .iter()
+            .all(Row::is_only_settings)
+    });
     let hint = Memo::new(move |_| {
         let hint = summary.read().hint.filter(|_| {
             !has_rows.get() && !shown.is_past() && !is_exercise() && !controls.is_measuring()
@@ -135,7 +143,7 @@ pub fn Welcome(
                         data-testid="guide-me"
                         on:click=move |_| guide.open(Some(tour::id(shown).to_owned()), true)
                     >
-                        "Two-minute tour"
+                        {tour::label(shown)}
                     </button>
                     <a
                         class="button"
