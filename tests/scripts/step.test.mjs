@@ -7,7 +7,7 @@ import { load } from "./load.mjs";
 const { Attempt } = await load("experiments/step.js", {
   "./lab.js": `export let Astray, EVERY_MS, PATIENCE_MS, isOverdue, isSetback, noticeOf;
     export const clock = () => 0, guards = new Map(), sleep = () => globalThis.onSleep(), valueOf = (value) => value;`,
-  "./needs.js": "export let HEALTHY, firstLack, fits, memberIds, sameRun, settingsAre;",
+  "./needs.js": "export let HEALTHY, firstLack, fits, keepsSettings, memberIds, sameRun;",
   "./writes.js": "export let offerKey;",
 });
 

@@ -7,7 +7,7 @@ import { AFTER_CRASH, addVoter, crashLeader, ending, hasHad, lastEvent, list, pu
 import { showInside } from "./inside.js";
 import { nothingLost, readKey } from "./keys.js";
 import { Astray, caughtUp, hasEnded, leaderOf, ms, nodeOf, restore, restoreWithDisks } from "./lab.js";
-import { HEALTHY, PRODUCTION, aLeader, diskEvent, ended, notRestarted, settingsAre, working } from "./needs.js";
+import { HEALTHY, aLeader, diskEvent, ended, notRestarted, settingsAre, working } from "./needs.js";
 import { pairs, putOwn, readBack, write } from "./writes.js";
 
 const isOutOfRoom = ({ state, problemCode }) => state === "failed" && problemCode === "STORAGE_FULL";
@@ -91,6 +91,7 @@ const isDamaged = ({ node }, { id, problemCode }) => id === node.id && problemCo
 /** Crashes the follower, and flips a bit of its newest snapshot or record. `field` is where `diskOf` reports that. */
 const damage = async (lab, what, field) => {
   const { id, state } = (lab.node = nodeOf(await lab.status(), lab.node.id));
+  lab.damagedId = id;
   if (state === "running") await tabraft.crash(id);
   await lab.until(`node ${id} still runs`, (status) => hasEnded(status, lab.node));
   // Flipping the same bit again would repair it.
@@ -216,9 +217,10 @@ const CRASH_LEADER = "Click the leader, then press Crash.";
 export const twoNodes = {
   id: "two-nodes",
   title: "Two nodes, one store",
-  about: "Two nodes commit nothing while one is down. It helps if a tab restarts that node at once. This uses production rules.",
+  about: "Two nodes commit nothing while one is down. It helps if a tab restarts that node at once.",
   nodes: 2,
-  settings: PRODUCTION,
+  settings: { revive: "auto" },
+  varies: ["revive"],
   real: true,
   steps: [
     settings(

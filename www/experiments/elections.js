@@ -8,9 +8,11 @@ import { SHARED, deleteOwn, putOwn } from "./writes.js";
 
 const CUT_OFF_MS = 700;
 const LONG_SLEEP_TICKS = 40;
+/** The most that `stepDownTicks` can be. */
+const STEP_DOWN_TICKS_MAX = 43_200;
 
 /** With these settings, nodes notice a leader's death only by their election timeout, as in the Raft paper. */
-const TIMEOUTS_ONLY = { succession: false, salvage: false, revive: "manual", diskHandover: false };
+const TIMEOUTS_ONLY = { succession: false, salvage: false, diskHandover: false };
 
 const runningOf = (status) => membersOf(status).filter(({ state }) => state === "running");
 const idleOf = (status) => membersOf(status).filter(({ state }) => state !== "running");
@@ -56,7 +58,7 @@ export const firstElection = {
       terms: ["majority", "candidate", "pre-vote"],
       act: async (lab) => {
         const running = runningOf(await lab.status());
-        // Without check quorum, a leader leads on when it is left alone.
+        // A leader that is left alone leads on until its election timeout has passed.
         const kept = running.find(({ role }) => role !== "leader");
         for (const node of running) if (node !== kept) await tabraft.stop(node.id);
         if (!kept) await startAll(idleOf(await lab.status()).slice(0, 1));
@@ -241,8 +243,7 @@ export const staleLeader = {
       predict: "Can a leader that is cut off still commit a write?",
       ask: "Click the leader, then press “Cut off from the other nodes”. The page then writes a key to it.",
       at: ({ old: { id } }) => `map-node-${id} cut-off-${id}`,
-      why: ({ checksQuorum }) =>
-        `A commit needs a majority. ${checksQuorum ? "With check quorum, a leader without one steps down." : "The old leader leads on until it hears of a later term."}`,
+      why: "A commit needs a majority. With check quorum, a leader without one steps down.",
       terms: ["majority"],
       before: async (lab) => {
         await lab.settled();
@@ -264,8 +265,6 @@ export const staleLeader = {
         const old = nodeOf(await lab.status(), id);
         lab.end = (await putsOf(id, old.commit, old.lastIndex)).find(({ value }) => value === "alone")?.index;
         lab.isLeft = Boolean(lab.end);
-        const { rules, checkQuorum } = await tabraft.settings();
-        lab.checksQuorum = checkQuorum === "auto" ? rules === "production" : checkQuorum === "on";
         // The next step needs another value than this node has.
         const value = await tabraft.get(lab.first.key, { node: id, consistency: "stale" });
         if (value !== null) lab.first = { ...lab.first, value: shortened(value) };
@@ -337,6 +336,9 @@ export const pausedLeader = {
   about: "Tabs freeze, and laptops sleep. A leader that wakes up must not answer with old data.",
   nodes: 3,
   orMore: true,
+  // However long a person reads, the old leader must wake up as a leader. Only the last step is about stepping down.
+  settings: { stepDownTicks: STEP_DOWN_TICKS_MAX },
+  varies: ["stepDownTicks"],
   steps: [
     put("awake", {}, { isShared: true }),
     {
@@ -399,9 +401,7 @@ export const pausedLeader = {
       page: "The page pauses the new leader for longer than a set limit, and wakes it.",
       why: "With production rules, a node checks its clock when it wakes. The paper has no such rule.",
       look: async (lab) => {
-        const { stepDownTicks, tickMs } = await tabraft.settings();
-        lab.settings = { stepDownTicks, ...lab.settings };
-        await lab.keep();
+        const { tickMs } = await tabraft.settings();
         await tabraft.configure({ stepDownTicks: LONG_SLEEP_TICKS });
         const id = (lab.sleeper = leaderOf(await lab.settled()).id);
         lab.since = await lastEvent();

@@ -1,7 +1,6 @@
 // Two nodes die again and again. Every visit loads this file, so it has only what the list of experiments needs.
 
 import { restore } from "./lab.js";
-import { PRODUCTION } from "./needs.js";
 
 /** The query has the build number. @returns {Promise<typeof import("./endurance_run.js")>} */
 const load = () => import(`./endurance_run.js${new URL(import.meta.url).search}`);
@@ -14,7 +13,7 @@ export const endurance = {
   nodes: 2,
   real: true,
   portable: true,
-  settings: /** @type {Partial<Tabraft.LiveSettings>} */ ({ ...PRODUCTION, revive: "auto", snapshotEntries: 250, catchupEntries: 50 }),
+  settings: { revive: "auto", snapshotEntries: 250, catchupEntries: 50 },
   steps: [
     {
       title: "Write and crash",

@@ -2,7 +2,7 @@
 // and draws the board: see web/tab/src/control/endurance.rs.
 
 import { PATIENCE_MS, checkMajorityHasData, isSetback, membersOf, ms, restore, restoreIfLost, restoreWithDisks } from "./lab.js";
-import { HEALTHY, firstLack, fits, memberIds, settingsAre } from "./needs.js";
+import { HEALTHY, firstLack, fits, keepsSettings, memberIds } from "./needs.js";
 import { creator } from "./own.js";
 import { hasExpired, runningMs } from "./running_time.js";
 
@@ -103,7 +103,7 @@ class Run {
     this.#lab = lab;
     this.#how = how;
     this.#notify = notify;
-    this.#needs = [settingsAre(experiment.settings ?? {}), fits(experiment), ...HEALTHY];
+    this.#needs = [keepsSettings(experiment), fits(experiment), ...HEALTHY];
     this.#state = /** @type {State} */ (lab.state);
   }
 

@@ -2,8 +2,8 @@
 
 import { buttons, capitalized, ending, list, settings } from "./hands.js";
 import { quoted } from "./keys.js";
-import { Astray, client, followersOf, isSimulated, leaderOf, membersOf, nodeOf, orBack, restore, termAt } from "./lab.js";
-import { PRODUCTION, arrange, arranged, settingsAre, slowTime, working } from "./needs.js";
+import { Astray, client, followersOf, leaderOf, membersOf, nodeOf, orBack, restore, termAt } from "./lab.js";
+import { arrange, arranged, settingsAre, slowTime, working } from "./needs.js";
 import { putOwn } from "./writes.js";
 
 const KEY = "experiment/x";
@@ -13,7 +13,7 @@ const newValue = () => "new".padEnd(LARGE, ".");
 /** Delay of messages on slow links, in ticks: enough to notice a message under way, and to stop the next. */
 const SLOW_TICKS = 1;
 /** The shortest tick with which the page can act between two events of a real cluster. */
-const TICK_MS_MIN = 150;
+const TICK_MS = 150;
 /** Shorter than a leader without a majority takes to step down. */
 const WRITE_TICKS = 7;
 
@@ -26,9 +26,9 @@ const PAPER = { salvage: false, succession: false, revive: "manual", diskHandove
 const part = (step) => ({ ...step, entry: ({ index }) => index, needs: [settingsAre(PAPER), ...arranged(1), slowTime], look: (lab) => orBack(step.look(lab), 1) });
 
 /** Connects these nodes, and delays each message between them. */
-const slowly = async (lab, ids) => {
+const slowly = async (ids) => {
   for (const from of ids) {
-    for (const to of ids) if (from !== to) await tabraft.link(from, to, { delayMs: lab.slowMs });
+    for (const to of ids) if (from !== to) await tabraft.link(from, to, { delayMs: SLOW_TICKS * TICK_MS });
   }
 };
 
@@ -42,25 +42,18 @@ export const figure8 = {
   about: "An entry of an earlier term can be replaced even if a majority has it.",
   nodes: 5,
   speed: 0.2,
-  settings: PRODUCTION,
+  settings: { tickMs: TICK_MS },
+  varies: Object.keys(PAPER),
   // A person may pause for a long time between two steps. So after (a), (b) and (c), too few nodes are connected for
   // an election.
   steps: [
-    settings(
-      PAPER,
-      {
-        title: "Rely on timeouts",
-        ask: "In Settings, choose the preset “Ordinary servers”.",
-        at: "open-settings behave-servers",
-        why: "That switches off instant failover and reading a crashed leader's disk, so nodes rely on their election timeout, as in the paper.",
-        terms: ["election timeout"],
-      },
-      async ({ now: { tickMs } }) => {
-        if (!isSimulated() && tickMs < TICK_MS_MIN) {
-          throw new Error(`These elections are too fast to interrupt. In Settings, set an election timeout of at least ${10 * TICK_MS_MIN} ms.`);
-        }
-      },
-    ),
+    settings(PAPER, {
+      title: "Rely on timeouts",
+      ask: "In Settings, choose the preset “Ordinary servers”.",
+      at: "open-settings behave-servers",
+      why: "That switches off instant failover and reading a crashed leader's disk, so nodes rely on their election timeout, as in the paper.",
+      terms: ["election timeout"],
+    }),
     part({
       title: "(a) Write to a minority",
       page: "The page cuts off the leader with one follower, and writes a key there.",
@@ -68,8 +61,6 @@ export const figure8 = {
       why: "Two of five nodes are no majority, so the entry wasn't committed.",
       terms: ["majority"],
       look: async (lab) => {
-        const { tickMs } = lab.now;
-        Object.assign(lab, { tickMs, slowMs: SLOW_TICKS * tickMs });
         await putOwn(lab, KEY, "old");
         const status = await lab.settled();
         const old = leaderOf(status);
@@ -77,7 +68,7 @@ export const figure8 = {
         Object.assign(lab, { pair: [old.id, other], others, term: old.term, index: old.lastIndex + 1 });
         await arrange(lab, () => tabraft.partition([lab.pair]));
         const [leader, second] = lab.pair;
-        const timeoutMs = WRITE_TICKS * lab.tickMs;
+        const timeoutMs = WRITE_TICKS * TICK_MS;
         lab.write = await lab.refusal(putOwn(lab, KEY, newValue(), { node: leader, timeoutMs }));
         await lab.until("the second node has no entry", (status) =>
           lab.pair.every((id) => termAt(nodeOf(status, id), lab.index) === lab.term));
@@ -92,7 +83,7 @@ export const figure8 = {
       why: ({ index, term }) => `Its voters lacked entry ${index} of term ${term} too, so it could win, and put another entry in that place of its log.`,
       terms: ["log"],
       look: async (lab) => {
-        await arrange(lab, () => slowly(lab, lab.others));
+        await arrange(lab, () => slowly(lab.others));
         const asks = ({ id, role }) => lab.others.includes(id) && role !== "follower";
         await lab.until("no node asked for votes", ({ nodes }) => nodes.some(asks));
         const withEntry = (status) => {
@@ -120,7 +111,7 @@ export const figure8 = {
       look: async (lab) => {
         lab.third = lab.voters[0];
         await arrange(lab, () => tabraft.partition([lab.pair]));
-        await arrange(lab, () => slowly(lab, [...lab.pair, lab.third]));
+        await arrange(lab, () => slowly([...lab.pair, lab.third]));
         const leader = await lab.until("no leader was elected", (status) => newLeader(status, lab.pair, lab.rivalTerm));
         Object.assign(lab, { back: leader.id, backTerm: leader.term });
         // Once the third node has the old entry, it confirms it. The next entry must not reach it.

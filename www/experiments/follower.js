@@ -6,8 +6,8 @@ import { Astray, followersOf, hasEnded, membersOf, nodeOf, restoreWithDisks } fr
 import { HEALTHY, aLeader, diskEvent, ended, notRestarted, working } from "./needs.js";
 import { chooseKeys } from "./writes.js";
 
-/** A few writes fill the meter, but don't cause a snapshot. A crashed node stays down. @type {Partial<Tabraft.LiveSettings>} */
-export const SHORT_LOG = { snapshotEntries: 9, catchupEntries: 2, revive: "manual" };
+/** A few writes fill the meter, but don't cause a snapshot. @type {Partial<Tabraft.LiveSettings>} */
+export const SHORT_LOG = { snapshotEntries: 9, catchupEntries: 2 };
 
 /** The longest delay that a disk can have. */
 export const SLOW_MS = 60_000;

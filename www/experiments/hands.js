@@ -7,7 +7,7 @@ import { putsOf, quoted } from "./keys.js";
 import { Astray, EVERY_MS, caughtUp, hasEnded, nodeOf, orBack, sleep } from "./lab.js";
 import { HEALTHY, ended, leadsUntil, working, wrongSettings } from "./needs.js";
 import { hasExpired, runningMs } from "./running_time.js";
-import { SHARED, isChosen, keyOf, putOwn, shareKey } from "./writes.js";
+import { SHARED, adopt, isChosen, keyOf, putOwn, shareKey } from "./writes.js";
 
 /** The name of the key that the page writes after a crash. */
 export const AFTER_CRASH = "experiment/after";
@@ -72,6 +72,7 @@ export const put = (name, texts, { again, isShared } = {}) => ({
     const found = await putAfter(status, lab.from, (key) => (again ? key === lab[again].key : !isShared || isChosen(lab, key)));
     if (!found || (again && found.value === lab[again].value)) return;
     lab[name] = found;
+    await adopt(lab, found);
     if (isShared) shareKey(lab, found.key);
     return `Entry ${found.index} sets ${quoted(found.key)} to “${found.value}”.`;
   },
@@ -87,23 +88,13 @@ const fieldsOf = (wanted) => {
   return ["open-settings", ...fields].join(" ");
 };
 
-/** A step that changes settings until the experiment ends. `before` may refuse the current ones, `lab.now`. */
-export const settings = (wanted, texts, before) => ({
+/** A step that changes settings until the experiment ends. The experiment names them in `varies`. */
+export const settings = (wanted, texts) => ({
   needs: [],
   at: fieldsOf(wanted),
   ...texts,
-  before: async (lab) => {
-    lab.now = await tabraft.settings();
-    await before?.(lab);
-    const were = Object.keys(wanted).map((name) => [name, lab.now[name]]);
-    lab.settings = { ...Object.fromEntries(were), ...lab.settings };
-    await lab.keep();
-  },
   act: () => tabraft.configure(wanted),
-  seen: async (lab) => {
-    lab.now = await tabraft.settings();
-    return !wrongSettings(wanted, lab.now) && "All nodes got the settings.";
-  },
+  seen: async () => !wrongSettings(wanted, await tabraft.settings()) && "All nodes got the settings.",
 });
 
 /** A step that starts node `lab[name]`. `told` returns a sentence once the node has the leader's state. */

@@ -70,7 +70,7 @@ const taker = ({ act, page, stoppable }) => (act || stoppable ? "person" : page 
 
 /** The fields of an experiment and of its steps. A misspelt one of the first list would change what happens. */
 const FIELDS = {
-  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["replaces", "durable", "archive", "salvages", "portable", "scripted", "labels"]],
+  experiment: [["id", "title", "about", "nodes", "orMore", "query", "destroys", "real", "speed", "steps", "outcome", "after", "settings"], ["varies", "replaces", "durable", "archive", "salvages", "portable", "scripted", "labels"]],
   step: [["ask", "act", "seen", "page", "look", "broken"], ["wait", "before", "title", "predict", "why", "terms", "at", "button", "goesOn", "needs", "notice", "entry", "stoppable", "replay"]],
 };
 

@@ -7,7 +7,9 @@
 //   about        a few sentences: what happens, and why it matters
 //   nodes        how many members it needs; `query` adds parameters to the address of its own cluster
 //   orMore       true if the cluster may also have more members than that
-//   settings     settings that apply while it runs, as for `tabraft.configure`. Without `rules`, it must work with any
+//   settings     settings that apply while it runs, as for `tabraft.configure`. All others have their defaults, except that
+//                `revive` is "manual". The visitor's own settings return at its end
+//   varies       the names of the settings that its steps change. A step with `needs` requires that all others stay as they are
 //   labels       other names of the nodes, from node 1 on, to show beside their logs: ["", "(a)", "(b)"]
 //   destroys     true if the cluster can't be used afterwards: it then runs only in a cluster of its own
 //   replaces     true if it leaves the cluster with other members. It then runs only in a cluster of its own, too
@@ -66,6 +68,7 @@
 //   after(lab)   restores what the experiment changed, however it ended
 
 import { hasTabs, isSimulated } from "./changes.js";
+import { damageOf, findDamaged } from "./damage.js";
 import { creator, harms } from "./own.js";
 import { hasExpired, runningMs } from "./running_time.js";
 
@@ -199,8 +202,6 @@ export class Guidance {
 export class Lab {
   /** The leaders seen so far: a set of ids for each term. */
   leaders = new Map();
-  /** The settings from before the experiment changed them. */
-  settings;
   #signal;
   #keep;
 
@@ -209,7 +210,7 @@ export class Lab {
     this.#keep = keep;
   }
 
-  /** Notes the progress. From now on, changes of the settings that `settings` names end with the experiment. */
+  /** Notes the progress, for the tab that continues or undoes the experiment if this one ends. */
   async keep() {
     await this.#keep();
   }
@@ -450,6 +451,8 @@ const inTheWay = async (experiment, status) => {
     if (state === "paused") return { words: `Node ${id} is paused.`, help: "resume", node: id };
     return { words: `Node ${id} ${state === "failed" ? "has failed" : "isn't running"}.`, help: "start", node: id };
   }
+  const damaged = await findDamaged(members, { readsUnknown: true });
+  if (damaged) return { words: `${damageOf(damaged)} Replace it first.`, help: "move", isFinal: true };
   const isUsed = ({ from, to }) => [from, to].every((id) => nodeOf(status, id)?.member);
   if ((await tabraft.links()).some(isUsed)) return { words: "Some links are faulty.", help: "heal" };
   const learner = members.find(({ role }) => role === "learner");

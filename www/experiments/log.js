@@ -3,7 +3,7 @@
 import { list, logEnd, putAfter } from "./hands.js";
 import { membersOf, nodeOf, orBack, restore } from "./lab.js";
 import { HEALTHY } from "./needs.js";
-import { putOwn } from "./writes.js";
+import { adopt, putOwn } from "./writes.js";
 
 /** How long all nodes may take to store a committed write. */
 const STEPS_MS = 3_000;
@@ -29,8 +29,11 @@ export const aWrite = {
       },
       act: (lab) => putOwn(lab, "experiment/way", "1"),
       seen: async (lab, status) => {
-        lab.index = (await putAfter(status, lab.from))?.index;
-        return lab.index && `Your write is entry ${lab.index} of the log.`;
+        const found = await putAfter(status, lab.from);
+        if (!found) return;
+        await adopt(lab, found);
+        lab.index = found.index;
+        return `Your write is entry ${lab.index} of the log.`;
       },
     },
     {
@@ -55,7 +58,7 @@ export const aWrite = {
         lab.steps = await orBack(complete, 0, "Not all nodes can tell when they stored that write.");
         // All clocks are on one machine, and are accurate to about a millisecond.
         lab.stored = lab.steps.filter(({ step, atMs }) => step === "persisted" && atMs <= lab.committed).length;
-        return `No. All ${lab.size} nodes have it by now, but the leader only waited for ${lab.quorum}: a majority.`;
+        return `No. The leader needs only a majority: ${lab.quorum} of ${lab.size} nodes. This time, ${lab.stored} had stored it when the leader committed it.`;
       },
     },
   ],
@@ -64,7 +67,7 @@ export const aWrite = {
     return [
       {
         theory: "A write is committed only after a majority has stored it.",
-        seen: `${stored} of ${size} nodes had stored it by then.`,
+        seen: `The leader needed ${quorum} of ${size} nodes, and ${stored} had stored it.`,
         holds: stored >= quorum,
       },
       {

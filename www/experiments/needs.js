@@ -1,6 +1,7 @@
 // What steps need. A need looks at the cluster, and returns what is lacking, if anything: see `needs` in lab.js.
 
-import { CLEAR_LINKS } from "./conditions.js";
+import { conditionsOf } from "./conditions.js";
+import { damageOf, findDamaged } from "./damage.js";
 import { checkMajorityHasData, hasEnded, isAsleep, isLost, isSimulated, leaderOf, membersOf, nodeOf } from "./lab.js";
 import { creator } from "./own.js";
 
@@ -15,6 +16,13 @@ export const memberIds = (status) => members(status).map(({ id }) => id).join();
 
 /** A repair that changes the members. In a visitor's cluster, it waits for a press. @param {() => unknown} repair */
 const ofMembers = (repair) => ({ repair, isOnRequest: !creator() });
+
+/** What is lacking until a node has been replaced. @param {number} id */
+const replacement = (id) => ({
+  words: `Click node ${id}, then press “Replace it with a new node”.`,
+  at: `replace-${id} confirm-replace-${id}`,
+  ...ofMembers(() => tabraft.replace(id)),
+});
 
 /** Steps count nodes and remember their ids. @type {Need} */
 const sameMembers = (lab, status) =>
@@ -45,13 +53,21 @@ const nodesRun = (down) => (lab, status) => {
   const node = idle.find((other) => !isLost(other)) ?? lost;
   if (!node) return;
   const { id, state } = node;
-  if (node === lost) {
-    return { words: `Click node ${id}, then press “Replace it with a new node”.`, at: `replace-${id} confirm-replace-${id}`, ...ofMembers(() => tabraft.replace(id)) };
-  }
+  if (node === lost) return replacement(id);
   const words = `This step needs node ${id}. Click it, then press`;
   return state === "paused"
     ? { words: `${words} Resume.`, at: `resume-${id}`, repair: () => tabraft.resume(id) }
     : { words: `${words} Restart.`, at: `start-${id}`, repair: () => tabraft.start(id) };
+};
+
+/** Steps crash nodes and shut them down, so each must be able to start again, except for `lab.damagedId`. @type {Need} */
+const disksIntact = async (lab, status) => {
+  const id = await findDamaged(members(status).filter((node) => node.id !== lab.damagedId));
+  if (!id) return;
+  // Replacing it takes a majority, which later steps may not have.
+  if (lab.memberIds) return { words: damageOf(id), back: 0 };
+  const lack = replacement(id);
+  return { ...lack, words: `${damageOf(id)} ${lack.words}` };
 };
 
 /** @type {Need} */
@@ -76,8 +92,8 @@ export const aLeader = (_, status) => !leaderOf(status) && { words: "Waiting for
 export const working = ({ down, cut, joins } = {}) => [
   ...(joins ? [] : [sameMembers]),
   linksWork(cut),
-  (lab, status) => settingsAre(CLEAR_LINKS)(lab, status),
   nodesRun(down),
+  disksIntact,
   noLoad,
 ];
 
@@ -96,9 +112,10 @@ export const fits = ({ nodes, orMore }) => (_, status) => {
   return all.length < nodes && { words: `${words} Add one.`, at: "add-node", ...ofMembers(() => tabraft.addNode()) };
 };
 
-/** The page's labels of the settings that experiments change. @type {Record<string, string>} */
+/** The page's labels of the settings. @type {Record<string, string>} */
 const LABELS = {
   snapshotEntries: "Take a snapshot after",
+  snapshotBytes: "Also take a snapshot after",
   catchupEntries: "Keep for slow followers",
   salvage: "Read a crashed leader's disk",
   succession: "Instant failover",
@@ -106,6 +123,10 @@ const LABELS = {
   revive: "Restart crashed nodes",
   preVote: "Pre-vote",
   checkQuorum: "Check quorum",
+  tickMs: "Election timeout",
+  sitOutTicks: "Delay elections after a pause of",
+  stepDownTicks: "Step down after a pause of",
+  reopenTicks: "Restart after a freeze of",
   linkDelayMs: "One-way delay",
   linkLossPct: "Message loss",
 };
@@ -113,8 +134,8 @@ const LABELS = {
 /** The page's labels of the values of `revive` and `rules`. @type {Record<string, string>} */
 const CHOICES = { auto: "“In clusters of 2”", all: "“Always”", manual: "“Never”", paper: "“The paper”", production: "“Browser tabs”" };
 
-/** The settings of an experiment that is about something which the paper's rules lack. @type {Partial<Tabraft.LiveSettings>} */
-export const PRODUCTION = { rules: "production", preVote: "auto", checkQuorum: "auto" };
+/** The form shows `tickMs` as the shortest election timeout, which has this many ticks. */
+const TIMEOUT_TICKS = 10;
 
 /**
  * Lists what the visitor must change, such as "“Pre-vote” to off and the preset to “The paper”". Empty if all settings are as wanted.
@@ -126,6 +147,9 @@ export const wrongSettings = (wanted, now) => {
   /** The value as the form shows it. A switch doesn't show whether it follows the rules. @param {string} name @param {unknown} value */
   const shown = (name, value) => {
     if (name === "revive" || name === "rules") return CHOICES[String(value)];
+    if (name === "tickMs") return `${TIMEOUT_TICKS * Number(value)} ms`;
+    if (name.endsWith("Ticks")) return `${Number(value) * Number(wanted.tickMs ?? now.tickMs)} ms`;
+    if (name === "snapshotBytes") return `${Number(value) / 2 ** 20} MiB`;
     if (value === "auto") return isPaper ? "off" : "on";
     return value === true ? "on" : value === false ? "off" : value;
   };
@@ -139,6 +163,14 @@ export const wrongSettings = (wanted, now) => {
 export const settingsAre = (wanted) => async () => {
   const wrong = wrongSettings(wanted, await tabraft.settings());
   if (wrong) return { words: `In Settings, set ${wrong}.`, at: "open-settings", repair: () => tabraft.configure(wanted) };
+};
+
+/** The settings are the experiment's own, apart from those that its steps change. @param {Tabraft.Experiment} experiment @returns {Need} */
+export const keepsSettings = (experiment) => async (lab, status) => {
+  /** @type {Partial<Tabraft.LiveSettings>} */
+  const fixed = await conditionsOf(experiment);
+  for (const name of experiment.varies ?? []) delete fixed[name];
+  return settingsAre(fixed)(lab, status);
 };
 
 /** What was seen in a simulated cluster is void once that has gone back in time. @type {Need} */

@@ -1,7 +1,7 @@
 // Runs an experiment from its first step to its outcome, and goes back if a step must be taken again.
 
-import { Moved, noteDurably } from "./changes.js";
-import { CLEAR_LINKS, Conditions } from "./conditions.js";
+import { Moved, activity, noteDurably } from "./changes.js";
+import { conditionsOf } from "./conditions.js";
 import { hideInside, showInside } from "./inside.js";
 import { Astray, EVERY_MS, Lab, forgetRequest, isSetback, isSimulated, leaderOf, noticeOf, obstacle, play, retryOnTimeout, sleep, valueOf } from "./lab.js";
 import { creator } from "./own.js";
@@ -15,20 +15,17 @@ import { deleteOwn, timeWrite } from "./writes.js";
 /** How often a run without a person goes back before it gives up. */
 const SETBACKS_MAX = 3;
 
-/** The settings that `tabraft.configure` can't change. */
-const FIXED = ["engine", "host", "cluster", "nodes", "archive", "durability"];
+/** Gives all nodes the experiment's settings, until its activity ends. @param {Tabraft.Experiment} experiment @param {Lab} lab @param {Turn} turn */
+const applySettings = (experiment, lab, turn) => retryOnTimeout(lab, async () => activity().replace(turn.activityId, await conditionsOf(experiment)));
 
-/** Waits until an experiment can start, and notes the settings that it will change. @param {Tabraft.Experiment} experiment @param {Lab} lab */
-const prepare = async (experiment, lab) => {
+/** Waits until an experiment can start, and applies its settings. @param {Tabraft.Experiment} experiment @param {Lab} lab @param {Turn} turn */
+const prepare = async (experiment, lab, turn) => {
   // A script moves time itself. The other experiments would wait for ever in a stopped simulation.
   if (!experiment.scripted) await play();
   const found = await obstacle(experiment, undefined, lab);
   if (found) throw new Error(found.words);
+  await applySettings(experiment, lab, turn);
   if (!experiment.scripted && !experiment.steps[0]?.needs) await lab.settled();
-  const { settings = {}, scripted } = experiment;
-  // A new simulated run resets all settings.
-  const changed = Object.entries(await tabraft.settings()).filter(([name]) => (scripted ? !FIXED.includes(name) : name in settings));
-  if (changed.length) lab.settings = Object.fromEntries(changed);
   await lab.keep();
   await noteDurably(String(experiment.title));
 };
@@ -50,14 +47,13 @@ export const cleanUp = async (lab) => {
 };
 
 /** What the steps keep in a lab. @param {object} lab */
-const dataOf = (lab) => Object.fromEntries(Object.entries(lab).filter(([name]) => !["settings", "leaders"].includes(name)));
+const dataOf = (lab) => Object.fromEntries(Object.entries(lab).filter(([name]) => name !== "leaders"));
 
 /**
  * A lab that keeps its note in `turn`, with the progress that `progressOf` returns. It has what an earlier turn left.
  * @param {Tabraft.Experiment} experiment @param {AbortSignal} signal @param {Turn} turn @param {() => object | undefined} progressOf
- * @param {Conditions} conditions
  */
-const labOf = ({ id, title }, signal, turn, progressOf, conditions) => {
+const labOf = ({ id, title }, signal, turn, progressOf) => {
   let kept = "";
   const lab = new WritingLab(signal, () => {
     const leaders = [...lab.leaders].map(([term, ids]) => [term, [...ids]]);
@@ -65,7 +61,6 @@ const labOf = ({ id, title }, signal, turn, progressOf, conditions) => {
     // Each change of the note wakes the other tabs.
     const text = JSON.stringify({ title, progress });
     if (text !== kept) turn.note(JSON.parse((kept = text)));
-    return conditions.claim(lab.settings);
   });
   if (!turn.taken?.progress) return lab;
   const { progress } = turn.taken;
@@ -88,8 +83,7 @@ export const run = async (experiment, how, report, guidance, turn) => {
   const progress = { done, isPaused, hasBegun, notice };
   let repeats = how.reloaded?.progress ? 0 : (how.reloaded?.steps ?? 0);
   let isOffered = Boolean(turn.taken);
-  const conditions = new Conditions();
-  const lab = labOf(experiment, guidance.signal, turn, () => (isOffered ? progress : undefined), conditions);
+  const lab = labOf(experiment, guidance.signal, turn, () => (isOffered ? progress : undefined));
   Object.assign(lab, how.reloaded?.data);
   /** @param {Partial<typeof progress>} changes */
   const advance = (changes) => {
@@ -154,7 +148,8 @@ export const run = async (experiment, how, report, guidance, turn) => {
     save("sessionStorage", "experiment");
     await lab.keep();
     lab.goOn();
-    await retryOnTimeout(lab, () => conditions.release());
+    // The visitor may have changed a setting, so that the nodes couldn't agree again.
+    await applySettings(experiment, lab, turn);
     await experiment.after?.(lab);
     await cleanUp(lab);
     await noteDurably();
@@ -165,11 +160,10 @@ export const run = async (experiment, how, report, guidance, turn) => {
   if (!turn.taken) {
     forgetRequest();
     tell(0, "now", "Starting…", "", { isPreparing: true });
-    await prepare(experiment, lab);
+    await prepare(experiment, lab, turn);
   }
   try {
-    conditions.begin(turn.activityId);
-    await retryOnTimeout(lab, () => conditions.add({ ...lab.settings, ...CLEAR_LINKS, ...experiment.settings }));
+    if (turn.taken) await applySettings(experiment, lab, turn);
     isOffered = how.canMove;
     done.forEach(([seen, why, atMs = 0, entry], n) => tell(n, "done", seen, why, { atMs, entry }));
     await advance({});

@@ -5,7 +5,7 @@ import { hideInside, showInside } from "./inside.js";
 import { putsOf } from "./keys.js";
 import { diskOf } from "./follower.js";
 import { Astray, clock, hasEnded, isOverdue, leaderOf, membersOf, nodeOf, restore, termAt } from "./lab.js";
-import { HEALTHY, PRODUCTION, arrange, arranged, ended } from "./needs.js";
+import { HEALTHY, arrange, arranged, ended } from "./needs.js";
 import { chooseKeys, deleteOwn, pairs, putOwn, readOwn, write } from "./writes.js";
 
 /** After the crash, the others stay apart for at most this long, so that one can read the crashed leader's log. */
@@ -97,9 +97,8 @@ export const salvage = {
   title: "What only the crashed leader had",
   about: "Tabs share their storage, so a node can read the disk of a crashed one. This lesson has three nodes, so that two are left to elect a leader.",
   nodes: 3,
-  query: "&tick_ms=200",
   salvages: true,
-  settings: { ...PRODUCTION, revive: "manual", succession: true, salvage: true, catchupEntries: 5_000 },
+  settings: { tickMs: 200, succession: true, salvage: true },
   steps: [
     {
       title: "Write e1, e2 and e3",

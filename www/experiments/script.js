@@ -140,6 +140,7 @@ export const scripted = (logs, { steps, ...rest }) => {
   return {
     ...rest,
     scripted: true,
+    settings: { rules: "paper" },
     nodes: logs.split("-").length,
     query: `&logs=${logs}`,
     speed: 0.1,

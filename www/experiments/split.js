@@ -2,7 +2,7 @@
 
 import { buttons, capitalized, heal, lastEvent, list } from "./hands.js";
 import { Astray, areApart, clock, followersOf, leaderOf, membersOf, ms, nodeOf, restore } from "./lab.js";
-import { PRODUCTION, arrange, arranged, slowTime, working } from "./needs.js";
+import { arrange, arranged, slowTime, working } from "./needs.js";
 
 /** Delay of messages between the candidates, in ticks: both vote for themselves before the other asks them. */
 const SLOW_TICKS = 5;
@@ -30,7 +30,8 @@ export const splitVote = {
   about: "Two nodes ask for votes at once, and neither gets a majority.",
   nodes: 3,
   speed: 0.2,
-  settings: PRODUCTION,
+  // With a shorter tick, a real node may time out before the page has split the votes.
+  settings: { tickMs: 150 },
   steps: [
     {
       title: "Force a split vote",

@@ -1,7 +1,7 @@
 // Takes one step of an experiment, and leads back to what the step needs whenever that is lacking.
 
 import { Astray, EVERY_MS, PATIENCE_MS, clock, guards, isOverdue, isSetback, noticeOf, sleep, valueOf } from "./lab.js";
-import { HEALTHY, firstLack, fits, memberIds, sameRun, settingsAre } from "./needs.js";
+import { HEALTHY, firstLack, fits, keepsSettings, memberIds, sameRun } from "./needs.js";
 import { offerKey } from "./writes.js";
 
 /** How often a repair may fail before the page gives up. */
@@ -77,7 +77,7 @@ export class Attempt {
     const { experiment, lab } = this.#run;
     if (!this.#step.needs) return;
     const atFirst = this.#number === 0 && !lab.memberIds ? [...HEALTHY, fits(experiment)] : [];
-    return firstLack([sameRun, settingsAre(experiment.settings ?? {}), ...atFirst, ...this.#step.needs], lab, status);
+    return firstLack([sameRun, keepsSettings(experiment), ...atFirst, ...this.#step.needs], lab, status);
   }
 
   /** Waits until nothing is lacking, and returns the status. Repairs the cluster if the person has asked for help. */

@@ -170,14 +170,12 @@ const again = put("second", {
 /** @type {Tabraft.Experiment} */
 export const closeTab = {
   id: "close-tab",
-  title: "Close the leader's tab",
+  title: "Two-minute tour",
   about: "Give each node a browser tab, then close the leader's. Does your data survive?",
   nodes: 3,
   orMore: true,
   real: true,
   portable: true,
-  // So that no other tab restarts the closed one's node.
-  settings: { revive: "manual" },
   steps: [
     put("first", { why: "The leader copies each write into every node's log, so that it survives a crash. Narrow entries are the cluster's own notes." }),
     spread,

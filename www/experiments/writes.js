@@ -23,6 +23,13 @@ const loadWritten = async () => {
   written = (!isSimulated() && (await load("localStorage", "written"))) || written;
 };
 
+/** @param {string} key @param {string} value Shortened. */
+const noteWritten = async (key, value) => {
+  await loadWritten();
+  written = [...written.slice(1 - WRITTEN_MAX), [key, value]];
+  await saveWritten();
+};
+
 /** @param {string} key @param {Tabraft.Value | null} value */
 const isOwn = (key, value) => value !== null && written.some(([ownKey, ownValue]) => ownKey === key && ownValue === shortened(value));
 
@@ -107,6 +114,15 @@ export const offerKey = async (lab) => {
 /** Whether the run has chosen this key. @param {Tabraft.Lab} lab @param {string} key */
 export const isChosen = (lab, key) => Object.values(lab.keys ?? {}).includes(key);
 
+/**
+ * Counts a write that a step has asked the visitor for as the experiment's, so that it is deleted at the end. A key that the
+ * visitor has named stays theirs.
+ * @param {Tabraft.Lab} lab @param {import("./keys.js").Put} put
+ */
+export const adopt = async (lab, { key, value }) => {
+  if (isChosen(lab, key)) await noteWritten(key, value);
+};
+
 /** Lets later steps replace the values that the visitor writes to a key of this run. @param {Tabraft.Lab} lab @param {string} key */
 export const shareKey = (lab, key) => {
   if (!isChosen(lab, key)) throw new Error(`The experiment did not choose the key ${key}.`);
@@ -135,8 +151,7 @@ export const putOwn = async (lab, name, value, options) => {
   const key = await keyOf(lab, name);
   await loadWritten();
   if (name !== SHARED) await readOwn(options?.node ?? (await newestNode()), [key]);
-  written = [...written.slice(1 - WRITTEN_MAX), [key, shortened(value)]];
-  await saveWritten();
+  await noteWritten(key, shortened(value));
   return shown(tabraft.put(key, value, options), [key, String(value), options?.node, false]);
 };
 

@@ -65,8 +65,8 @@ fn folder() -> Result<TempDir> {
 
 pub struct Case {
     pub name: String,
-    /// Set if the test runs once for each of several seeds.
-    pub seed: Option<u64>,
+    /// Set if the test runs once for each of several variants, such as seeds.
+    pub variant: Option<String>,
     pub server: Server,
     pub browser: Arc<Browser>,
     /// The tabs opened so far, for screenshots after a failure.
@@ -84,7 +84,7 @@ impl Case {
     pub async fn start_with(build: &Path, home: Home, name: &str) -> Result<Self> {
         Ok(Self {
             name: name.to_owned(),
-            seed: None,
+            variant: None,
             server: Server::start(build, MOUNT).await?,
             browser: home.browser.clone(),
             tabs: Mutex::default(),

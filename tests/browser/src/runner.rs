@@ -19,7 +19,6 @@
 
 use std::future::Future;
 use std::num::NonZeroUsize;
-use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::Pin;
 use std::process::ExitCode;
@@ -42,7 +41,7 @@ const CASE_DEADLINE_S: u64 = 900;
 
 type Body = for<'a> fn(&'a Case) -> Pin<Box<dyn Future<Output = Result<()>> + 'a>>;
 
-type Seeds = fn() -> Result<Range<u64>>;
+type Variants = fn() -> Result<Vec<String>>;
 
 pub struct Entry {
     /// Of its function.
@@ -53,7 +52,7 @@ pub struct Entry {
     pub usual: &'static [Kind],
     pub demand: Demand,
     pub is_quick: bool,
-    pub seeds: Option<Seeds>,
+    pub variants: Option<Variants>,
     pub body: Body,
 }
 
@@ -69,15 +68,15 @@ pub enum Demand {
 }
 
 impl Entry {
-    /// Makes a test of its own for each seed.
-    pub const fn seeded(mut self, seeds: Seeds) -> Self {
-        self.seeds = Some(seeds);
+    /// Makes a test of its own for each variant, such as a seed or a lesson. The test's name ends with the variant.
+    pub const fn for_each(mut self, variants: Variants) -> Self {
+        self.variants = Some(variants);
         self
     }
 
-    fn name_with(&self, seed: Option<u64>) -> String {
+    fn name_with(&self, variant: Option<&str>) -> String {
         let name = self.path.rsplit(':').next().unwrap_or(self.path).trim();
-        seed.map_or(name.to_owned(), |seed| format!("{name}_{seed}"))
+        variant.map_or(name.to_owned(), |variant| format!("{name}_{variant}"))
     }
 
     /// Runs the test for each change, and not only in `make test-all`. The quick tests cover safety, the data of released
@@ -119,7 +118,7 @@ macro_rules! entry {
             usual: $usual,
             demand: $crate::runner::Demand::Share,
             is_quick: false,
-            seeds: None,
+            variants: None,
             body: |case| Box::pin($case(case)),
         }
     };
@@ -215,9 +214,9 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
         if options.quick && !is_quick || options.slow && is_quick {
             continue;
         }
-        let seeds = match entry.seeds.map(|seeds| seeds()) {
+        let variants = match entry.variants.map(|variants| variants()) {
             None => vec![None],
-            Some(Ok(seeds)) => seeds.map(Some).collect(),
+            Some(Ok(variants)) => variants.into_iter().map(Some).collect(),
             Some(Err(error)) => {
                 eprintln!("{error:#}");
                 return ExitCode::FAILURE;
@@ -226,16 +225,19 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
         for &kind in if everywhere { entry.kinds } else { entry.usual } {
             let is_main = position < main.len() && kind == Kind::Chromium;
             let is_left_out = if is_main { options.rest } else { options.main };
-            let name = format!("{}/{}", kind.name(), entry.name_with(None));
-            let is_named = filters.is_empty() || filters.iter().any(|part| name.contains(part));
-            if is_named && !is_left_out {
+            let is_named = |variant: &&Option<String>| {
+                let name = format!("{}/{}", kind.name(), entry.name_with(variant.as_deref()));
+                filters.is_empty() || filters.iter().any(|part| name.contains(part))
+            };
+            if !is_left_out {
                 let trials = if entry.demand == Demand::All {
                     &mut alone
                 } else {
                     &mut beside
                 };
                 for _ in 0..options.repeat.get() {
-                    trials.extend(seeds.iter().map(|seed| trial(kind, entry, *seed)));
+                    let named = variants.iter().filter(is_named);
+                    trials.extend(named.map(|variant| trial(kind, entry, variant.clone())));
                 }
             }
         }
@@ -274,12 +276,12 @@ pub fn run(main: &'static [Entry], rest: &[&'static [Entry]]) -> ExitCode {
     ExitCode::from(u8::from(failed > 0 || passed == 0))
 }
 
-fn trial(kind: Kind, entry: &'static Entry, seed: Option<u64>) -> Trial {
-    let name = format!("{}/{}", kind.name(), entry.name_with(seed));
+fn trial(kind: Kind, entry: &'static Entry, variant: Option<String>) -> Trial {
+    let name = format!("{}/{}", kind.name(), entry.name_with(variant.as_deref()));
     Trial::ignorable_test(name.clone(), move || {
         let mut worker = take_worker(entry.demand);
         let started = Instant::now();
-        let result = catch_unwind(AssertUnwindSafe(|| worker.run(kind, entry, seed)));
+        let result = catch_unwind(AssertUnwindSafe(|| worker.run(kind, entry, variant)));
         let result = result.unwrap_or_else(|_| Err(anyhow!("the runner panicked; see above")));
         workers().push(worker);
         WORKER_RETURNED.notify_all();
@@ -343,7 +345,7 @@ struct Worker {
 }
 
 impl Worker {
-    fn run(&mut self, kind: Kind, entry: &Entry, seed: Option<u64>) -> Result<()> {
+    fn run(&mut self, kind: Kind, entry: &Entry, variant: Option<String>) -> Result<()> {
         let (share, shares) = self.share.unwrap_or((0, 1));
         if let Err(error) = cores::take(share, shares) {
             eprintln!("the tests share all cores: {error:#}");
@@ -358,8 +360,9 @@ impl Worker {
                 (runtime, home)
             }
         };
-        let mut case = runtime.block_on(Case::start_in(home, &entry.name_with(seed)))?;
-        case.seed = seed;
+        let name = entry.name_with(variant.as_deref());
+        let mut case = runtime.block_on(Case::start_in(home, &name))?;
+        case.variant = variant;
         let result = run_one(entry, &case, &runtime);
         let is_kept = result.is_ok()
             && kind == Kind::Chromium

@@ -21,7 +21,7 @@ const PRESS: &str = "
     ['story-answer-1', 'story-next', 'let-me', 'next-it', 'help-it'].map(free).find(Boolean)?.click();
     return the('lesson')?.innerText || 'reading'";
 
-fn lessons(list: &str) -> Result<Vec<String>> {
+pub fn lessons(list: &str) -> Result<Vec<String>> {
     let topics: Vec<Value> =
         serde_json::from_slice(&std::fs::read(workspace().join("www/course.json"))?)?;
     let names = topics

@@ -14,6 +14,7 @@ struct Listed {
     link: String,
     steps: Vec<Value>,
     portable: bool,
+    scripted: bool,
 }
 
 /// A row of the table on the page: the theory, what was observed, and its class, `holds` or `fails`.
@@ -32,9 +33,7 @@ pub async fn experiments_run_on(case: &Case) -> Result<()> {
 /// Scripts can run these on real nodes, too, which the page can't move by hand.
 pub async fn experiments_for_real_nodes(case: &Case) -> Result<()> {
     for (id, nodes) in [("split-vote", 3), ("figure-8", 5)] {
-        let tab = case
-            .open(id, &format!("&nodes={nodes}&tick_ms=150&view=none"))
-            .await?;
+        let tab = case.open(id, &format!("&nodes={nodes}&view=none")).await?;
         tab.healthy(nodes).await?;
         let run = tab
             .begin("return tabraftExperiments.run(args)", json!(id))
@@ -56,13 +55,7 @@ const RUN: &str = "
     const rows = await tabraftExperiments.run(args, args === 'endurance' ? { deaths: 3 } : true, (_, state) => state === 'done' && during.push(rules()));
     return [rows.filter((it) => !it.holds), await during[0], await rules()]";
 
-async fn run_with_paper_rules(tab: &Tab, id: &str) -> Result<()> {
-    let needs_production = ["e4-and-e5", "two-nodes", "endurance"].contains(&id);
-    let during = if needs_production {
-        "production"
-    } else {
-        "paper"
-    };
+async fn run_with_paper_rules(tab: &Tab, id: &str, during: &str) -> Result<()> {
     let found = tab
         .begin(RUN, json!(id))
         .await?
@@ -80,24 +73,20 @@ pub async fn experiments_with_paper_rules(case: &Case) -> Result<()> {
         let tab = case
             .open_at(&case.server.page(&format!("{}&rules=paper", it.link)))
             .await?;
-        run_with_paper_rules(&tab, &it.id).await?;
+        let during = if it.scripted { "paper" } else { "production" };
+        run_with_paper_rules(&tab, &it.id, during).await?;
         tab.close().await?;
     }
     Ok(())
 }
 
-/// An experiment changes the rules only if it is about them, and *End* brings them back.
-pub async fn experiments_keep_the_rules(case: &Case) -> Result<()> {
+/// *Stop* brings the visitor's rules back.
+pub async fn experiments_restore_the_rules(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&rules=paper&tick_ms=50").await?;
-    for id in ["leader-crash", "first-election", "stale-leader"] {
-        run_with_paper_rules(&tab, id).await?;
-    }
     let before = tab.settings().await?;
     begin(&tab, "e4-and-e5").await?;
     announces(&tab, 0).await?;
     end_restores(&tab, &before).await?;
-    tab.until("the('lesson').querySelector('a').search.includes('rules=paper')")
-        .await?;
 
     let tab = case
         .open("other", "&engine=sim&tick_ms=70&experiment=figure-7")

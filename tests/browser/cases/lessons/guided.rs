@@ -7,9 +7,7 @@ use super::experiments::{Row, WHOLE, choose, outcome};
 /// The user takes the steps of the first experiment, reads what happened in each, and goes back to one. The page notices what the
 /// user does, and finds the same results.
 pub async fn experiment_by_hand(case: &Case) -> Result<()> {
-    let tab = case
-        .open_healthy(3, "&experiment=leader-crash&tick_ms=200")
-        .await?;
+    let tab = case.open_healthy(3, "&experiment=leader-crash").await?;
     tab.press("let-me").await?;
     waits(&tab, 0).await?;
     // The main button puts what the form has.
@@ -47,7 +45,7 @@ pub async fn experiment_by_hand(case: &Case) -> Result<()> {
         now != old.leader || term > old.term,
         "{now} leads in term {term}"
     );
-    tab.ensure_value("greeting", "hello").await?;
+    tab.ensure_absent("greeting").await?;
     tab.press("experiments").await?;
     tab.until("the('experiment-leader-crash').closest('.done') && !the('experiment-close-tab').closest('.done')").await
 }

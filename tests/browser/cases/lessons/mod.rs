@@ -2,6 +2,7 @@
 
 pub mod close_tab;
 pub mod course;
+pub mod every_step;
 pub mod experiments;
 pub mod guided;
 pub mod layout;
@@ -9,6 +10,7 @@ pub mod paper;
 pub mod puzzles;
 pub mod quick_visitor;
 pub mod story;
+pub mod surroundings;
 pub mod visitor_data;
 pub mod wrong_steps;
 
@@ -27,6 +29,28 @@ pub const CASES: &[Entry] = &[
     entry!(
         CHROMIUM,
         visitor_data::lesson_leaves_a_lost_node_to_the_visitor
+    ),
+    entry!(CHROMIUM, every_step::lesson_is_read_slowly)
+        .for_each(every_step::experiments)
+        .waiting(),
+    entry!(CHROMIUM, every_step::lesson_ignores_flipped_switches).for_each(every_step::experiments),
+    entry!(CHROMIUM, surroundings::a_lesson_has_its_own_settings),
+    entry!(
+        CHROMIUM,
+        surroundings::a_lesson_does_not_start_on_damaged_disks
+    )
+    .quick(),
+    entry!(
+        CHROMIUM,
+        surroundings::a_lesson_has_a_damaged_node_replaced_first
+    ),
+    entry!(
+        CHROMIUM,
+        surroundings::a_lesson_deletes_only_the_key_it_offered
+    ),
+    entry!(
+        CHROMIUM,
+        surroundings::the_tour_is_offered_after_a_change_of_settings
     ),
     entry!(CHROMIUM, quick_visitor::quick_visitor_begins_the_tour).quick(),
     entry!(CHROMIUM, quick_visitor::quick_visitor_takes_lessons),
@@ -51,7 +75,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, wrong_steps::simulated_tools_are_honest),
     entry!(CHROMIUM of BOTH, wrong_steps::experiment_cut_short),
     entry!(CHROMIUM, experiments::experiments_of_ones_own),
-    entry!(CHROMIUM, experiments::experiments_keep_the_rules),
+    entry!(CHROMIUM, experiments::experiments_restore_the_rules),
     entry!(CHROMIUM, experiments::experiments_with_paper_rules),
     entry!(CHROMIUM of ALL, puzzles::puzzle_by_keyboard).quick(),
     entry!(CHROMIUM, puzzles::puzzle_by_finger),

@@ -139,7 +139,7 @@ pub async fn the_last_tab_keeps_an_experiment(case: &Case) -> Result<()> {
         .until("(await tabraft.settings()).catchupEntries === 9")
         .await?;
     front
-        .execute("await tabraftActivity.add(await harness.id, { tickMs: 60 })")
+        .execute("await tabraftActivity.replace(await harness.id, { tickMs: 60 })")
         .await?;
     passed
         .until("(await tabraft.settings()).tickMs === 60")
@@ -251,10 +251,8 @@ pub async fn an_experiment_stores_no_setting(case: &Case) -> Result<()> {
     tab.call("configure", json!([{ "linkDelayMs": 5 }])).await?;
     let own = tab.settings().await?;
     let run = "let seen;
-        const look = async (lab) => {
+        const look = async () => {
             await tabraft.configure({ tickMs: 70, catchupEntries: 9 });
-            lab.settings = { ...lab.settings, catchupEntries: 5000 };
-            await lab.keep();
             const { cluster, tickMs, catchupEntries, linkDelayMs } = await tabraft.settings();
             seen = [tickMs, catchupEntries, linkDelayMs, localStorage[`tabraft:${cluster}:settings`].slice(17)];
         };

@@ -30,7 +30,7 @@ use tabraft_browser_tests::runner::{ALL, BOTH, CHROMIUM, Entry, NONE};
 
 pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, same_moment::panels_agree).quick(),
-    entry!(CHROMIUM, monkey::monkey).seeded(monkey::seeds),
+    entry!(CHROMIUM, monkey::monkey).for_each(monkey::seeds),
     entry!(CHROMIUM of ALL, time_bar::look_back),
     entry!(CHROMIUM, timeline::timeline_shows_a_flapping_follower),
     entry!(

@@ -3,8 +3,6 @@
 //!
 //! A seed fixes the experiment and the dice, but not the browser's timing. So a failure also lists the actions.
 
-use std::ops::Range;
-
 use fastrand::Rng;
 use serde::de::DeserializeOwned;
 use tabraft_browser_tests::prelude::*;
@@ -26,14 +24,17 @@ const BEYOND_REPAIR: &str = "Failed NO_QUORUM";
 const TEXTS: [&str; 8] = ["greeting", "other", "0", "2", "100", "-1", "גיל", "<b>&"];
 
 /// `MONKEY_SEEDS` seeds, from `MONKEY_SEED` on.
-pub fn seeds() -> Result<Range<u64>> {
+pub fn seeds() -> Result<Vec<String>> {
     let is_one = std::env::var_os("MONKEY_SEED").is_some();
     let first = number_from("MONKEY_SEED", 0)?;
-    Ok(first..first + number_from("MONKEY_SEEDS", if is_one { 1 } else { 3 })?)
+    let count = number_from("MONKEY_SEEDS", if is_one { 1 } else { 3 })?;
+    Ok(Vec::from_iter(
+        (first..first + count).map(|seed| seed.to_string()),
+    ))
 }
 
 pub async fn monkey(case: &Case) -> Result<()> {
-    let seed = case.seed.context("there is no seed")?;
+    let seed: u64 = case.variant.as_ref().context("there is no seed")?.parse()?;
     // The browser would end with its last tab.
     let blank = Tab::open_blank(&case.browser).await?;
     let query = scenario(case, seed).await?;

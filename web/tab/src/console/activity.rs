@@ -1,4 +1,4 @@
-//! `window.tabraftActivity`, for `www/experiments/conditions.js` and `changes.js`. It is no part of the console API.
+//! `window.tabraftActivity`, for the scripts in `www/experiments`. It is no part of the console API.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -10,8 +10,8 @@ use super::Api;
 use super::arguments::Arguments;
 use super::results::{done, number, plain};
 use crate::activities::Guard;
-use model::ApiError;
 use model::settings::activity::Kind;
+use model::{ApiError, Change};
 use storage::ledger::{self, Experiment};
 
 pub fn install(api: &Api) {
@@ -46,13 +46,10 @@ pub fn install(api: &Api) {
         lost.await;
         Ok(JsValue::UNDEFINED)
     });
-    api.add("add", move |_, args| async move {
-        let guard = guard(&args)?;
-        done(
-            guard
-                .set_conditions(guard.conditions().then(args.change(1)?))
-                .await,
-        )
+    // A value for every setting that can change: its default, unless this kind of cluster decides it.
+    api.add("defaults", |me, _| async move {
+        let settings = me.page.settings();
+        plain(&Change::to(&settings).then(settings.change_to_defaults()))
     });
     api.add("replace", move |_, args| async move {
         done(guard(&args)?.set_conditions(args.change(1)?).await)
@@ -87,6 +84,12 @@ pub fn install(api: &Api) {
     api.add_for_nodes("unpin", |me, _| async move {
         me.windows.unpin();
         Ok(JsValue::UNDEFINED)
+    });
+    // Whether a node couldn't start from its disk. Only a disk of this browser can be read and damaged.
+    api.add_for_nodes("isDamaged", |me, args| async move {
+        let id = args.node(0, "id")?;
+        let is_damaged = me.disks.is_local(id) && me.disks.replay(id).await?.damage.is_some();
+        Ok(is_damaged.into())
     });
     api.add("noted", |me, _| async move {
         plain(&ledger::read::<Experiment>(&me.page.name).await?.title)

@@ -141,13 +141,8 @@ pub fn Lesson(
         !it.scripted && virtual_time.with(|moment| !moment.plays || moment.speed < SPEED_MIN)
     });
     let link = move || {
-        let rules = if player.shown.is_paper.get() {
-            "&rules=paper"
-        } else {
-            ""
-        };
         let start = if it.stoppable { "#start" } else { "" };
-        format!("{}{rules}{start}", trial.experiment.read_value().link)
+        format!("{}{start}", trial.experiment.read_value().link)
     };
     let about = it.about.clone();
     let steps = it.steps.iter().cloned().enumerate();
