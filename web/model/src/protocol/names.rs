@@ -117,9 +117,9 @@ pub fn alive_lock_of_tab(cluster: &str, tab: &str) -> String {
     format!("tabraft:{cluster}:page:{tab}")
 }
 
-/// Held by a tab whose [URL sets something for all tabs](crate::settings::layers::SharedUrl).
-pub fn shared_url_lock(cluster: &str, tab: &str) -> String {
-    format!("tabraft:{cluster}:url:{tab}")
+/// Held by a tab for as long as it gives [these settings](crate::settings::layers::HeldSettings) to all tabs.
+pub fn held_settings_lock(cluster: &str, since_ms: u64, tab: &str) -> String {
+    format!("tabraft:{cluster}:held:{since_ms}:{tab}")
 }
 
 /// How the names of nodes' windows begin.

@@ -117,7 +117,7 @@ impl LiveSettings {
     }
 
     fn lock_name(self, (since_ms, tab): &Stamp) -> String {
-        names::shared_url_lock(&self.peers.page.name, &format!("{since_ms}:{tab}"))
+        names::held_settings_lock(&self.peers.page.name, *since_ms, tab)
     }
 
     /// Ends an activity in this tab once nobody holds its lock.
