@@ -251,6 +251,7 @@ declare namespace Tabraft {
     rules: "production" | "paper"; preVote: "auto" | "on" | "off"; checkQuorum: "auto" | "on" | "off";
     linkDelayMs: number; linkLossPct: number;
   };
+  /** In a cluster of tabs, `nodes` is the number of members when this tab joined. */
   type Settings = LiveSettings & {
     engine: "tabs" | "etcd" | "sim"; host: string; cluster: string; nodes: number; archive: boolean; durability: "strict" | "relaxed";
   };
@@ -479,7 +480,7 @@ declare namespace Tabraft {
   /** The top of www/experiments/lab.js, in the sources, describes the fields of an experiment and of its steps. */
   type Experiment = {
     id: string; title: string; about: string; nodes: number; orMore?: boolean; query?: string;
-    settings?: Partial<LiveSettings>; destroys?: boolean; replaces?: boolean; durable?: boolean; real?: boolean; salvages?: boolean; archive?: boolean; speed?: number;
+    settings?: Partial<LiveSettings>; varies?: (keyof LiveSettings)[]; destroys?: boolean; replaces?: boolean; durable?: boolean; real?: boolean; salvages?: boolean; archive?: boolean; speed?: number;
     portable?: boolean; scripted?: boolean; labels?: string[]; steps: Step[]; outcome(lab: Lab): Awaitable<Finding[]>; after?(lab: Lab): unknown;
   };
   type Step = {
@@ -543,13 +544,11 @@ declare namespace Tabraft {
     writes(name: string, value?: Value): Promise<number>;
     /** Waits until this much of the cluster's time has passed. */
     sleep(ms: number): Promise<void>;
-    /** From now on, changes of the settings that `settings` names end with the experiment, even if this tab ends. */
+    /** Notes the progress, for the tab that continues or undoes the experiment if this one ends. */
     keep(): Promise<void>;
     /** From now on, nothing stops the experiment, so that it can restore the cluster. */
     goOn(): void;
     /** The ids of the leaders seen so far, by term. */
     leaders: Map<number, Set<number>>;
-    /** The settings from before the experiment changed them. */
-    settings: Partial<LiveSettings> | undefined;
   };
 }
