@@ -5,10 +5,11 @@ use wasm_bindgen_futures::spawn_local;
 use crate::state::PageState;
 use browser::persistence;
 use model::Update;
+use model::experiments::load::test_keys::RESERVED;
 use model::protocol::storage_keys::local;
 
 /// Prefixes of the keys that the page makes up. These can be written again.
-const MADE_UP: [&str; 3] = ["tabraft/", "experiment/", "endurance/"];
+const MADE_UP: [&str; 3] = [RESERVED, "experiment/", "endurance/"];
 
 /// Asks, unless this page has already done so.
 pub fn ask(page: &PageState) {

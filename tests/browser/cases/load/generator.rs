@@ -245,6 +245,30 @@ pub async fn an_early_stop_is_not_lost(case: &Case) -> Result<()> {
     tab.until("(await tabraft.loadFigures()).running").await
 }
 
+/// A visitor can't write a key that a speed test would overwrite, but can delete one and undo that.
+pub async fn reserved_keys_are_refused(case: &Case) -> Result<()> {
+    const KEY: &str = "tabraft/bench/1";
+    let tab = case.open_healthy(1, "").await?;
+    tab.refuses("put", json!([KEY, "mine"]), "BAD_ARGUMENT")
+        .await?;
+    tab.refuses("cas", json!([KEY, null, "mine"]), "BAD_ARGUMENT")
+        .await?;
+    tab.fill("key", KEY).await?;
+    tab.press("put").await?;
+    tab.fails("result", "BAD_ARGUMENT").await?;
+    tab.ensure_absent(KEY).await?;
+
+    tab.call("bench", json!([{ "ops": 10, "floor": false }]))
+        .await?;
+    let value = tab.get(KEY).await?.context("the speed test left no key")?;
+    tab.press("delete").await?;
+    tab.until("!the('undo-delete').hidden").await?;
+    tab.ensure_absent(KEY).await?;
+    tab.press("undo-delete").await?;
+    tab.says_all("result", &["restore", "is committed"]).await?;
+    tab.ensure_value(KEY, &value).await
+}
+
 /// Loads and speed tests write only keys that begin with `tabraft/`, and *Delete them* deletes no others.
 pub async fn a_visitors_keys_stay(case: &Case) -> Result<()> {
     let tab = case.open_healthy(1, "").await?;

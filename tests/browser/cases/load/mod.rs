@@ -17,6 +17,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, generator::load_piles_nothing_up),
     entry!(CHROMIUM, generator::load_from_the_page),
     entry!(CHROMIUM, generator::a_visitors_keys_stay).quick(),
+    entry!(CHROMIUM, generator::reserved_keys_are_refused),
     entry!(CHROMIUM, generator::an_early_stop_is_not_lost),
     entry!(CHROMIUM, speed::measured_from_the_page),
     entry!(CHROMIUM, speed::a_disturbed_speed_test_says_so),

@@ -83,7 +83,7 @@ pub async fn a_backup_replaces_an_empty_cluster(case: &Case) -> Result<()> {
 
 pub async fn a_backup_has_no_temporary_keys(case: &Case) -> Result<()> {
     let tab = case.open_healthy(1, "").await?;
-    tab.put("tabraft/measure/mine", "1").await?;
+    tab.put("mine", "1").await?;
     let back_up = "const stop = new AbortController();
         const measured = tabraft.measure({ fault: 'none', trials: 5, signal: stop.signal });
         while ((await tabraft.scan('')).length < 4);

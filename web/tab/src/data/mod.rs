@@ -24,6 +24,7 @@ use self::checker::Checker;
 use self::store::{Pair, Store, Watch};
 use crate::keeping;
 use crate::state::PageState;
+use model::experiments::load::test_keys::check_unreserved;
 use model::{ApiError, CallOptions, Code, Update, Written};
 
 /// The most bytes that a scan without a limit returns. Sending all data of a large cluster would block its leader and this tab
@@ -100,6 +101,7 @@ impl Data {
         value: Bytes,
         options: CallOptions,
     ) -> Result<Written, ApiError> {
+        check_unreserved(key)?;
         let written = self
             .store_to_write(key)
             .await?
@@ -110,6 +112,27 @@ impl Data {
     }
 
     pub async fn cas(
+        &self,
+        key: &str,
+        expected: Option<Bytes>,
+        value: Bytes,
+        options: CallOptions,
+    ) -> Result<Written, ApiError> {
+        check_unreserved(key)?;
+        self.swap(key, expected, value, options).await
+    }
+
+    /// Writes a deleted value again, unless the key has a new one. The key may be a reserved one.
+    pub async fn undo_delete(
+        &self,
+        key: &str,
+        value: Bytes,
+        options: CallOptions,
+    ) -> Result<Written, ApiError> {
+        self.swap(key, None, value, options).await
+    }
+
+    async fn swap(
         &self,
         key: &str,
         expected: Option<Bytes>,

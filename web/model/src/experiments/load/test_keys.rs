@@ -3,6 +3,9 @@
 
 use tabraft::node::Node;
 
+use crate::ApiError;
+
+pub const RESERVED: &str = "tabraft/";
 pub const LOAD: &str = "tabraft/load/";
 /// The key that the faster rate of *Keep writing* writes.
 pub const KEEP_WRITING: &str = "tabraft/load/keep-writing";
@@ -12,6 +15,17 @@ pub const MEASURE: &str = "tabraft/measure/";
 pub const BESIDE: &str = "tabraft/beside/";
 /// How many other keys are looked for behind the test keys.
 pub const OTHERS_MAX: usize = 24;
+
+/// Fails with `BAD_ARGUMENT` for a key that a visitor must not write, because the page could overwrite or delete it.
+pub fn check_unreserved(key: &str) -> Result<(), ApiError> {
+    if key.starts_with(RESERVED) {
+        return Err(ApiError::bad_argument(format!(
+            "Keys that begin with “{RESERVED}” are reserved for loads and measurements, which overwrite and delete them. \
+             Choose another key."
+        )));
+    }
+    Ok(())
+}
 
 /// Whether a load or a speed test has left this key in the cluster.
 pub fn is_test_key(key: &str) -> bool {

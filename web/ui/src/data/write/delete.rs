@@ -86,7 +86,7 @@ impl Form {
                 }
             });
             let cluster = self.client.cluster();
-            let restore = cluster.data.cas(&key, None, value, options);
+            let restore = cluster.data.undo_delete(&key, value, options);
             let label = with_verb("restore", &key);
             let result = self
                 .requests
