@@ -208,7 +208,7 @@ declare namespace Tabraft {
   };
   type Measurement = {
     startedMs: number; place: number; cluster: string; tabs: number; failure: Failure; byHand: boolean; trials: Trial[];
-    question: string | null; planned: number; ended: "stopped" | "setting-changed" | "unrecovered" | "lost-write" | "failed" | null;
+    question: string | null; planned: number; ended: "stopped" | "setting-changed" | "unrecovered" | "lost-write" | "failed" | null; error: string | null;
     conditions: { nodes: number; behaviour: "paper" | "servers" | "tabs" | null; timeoutMs: number; linkDelayMs: number; lossPct: number; other: string[] };
     medianWaitMs: number | null; longestWaitMs: number | null; p50Ms: number | null; p99Ms: number | null;
     acknowledged: number; failed: number; checked: number; missing: string[];

@@ -155,6 +155,21 @@ pub async fn no_fault_stays_behind(case: &Case) -> Result<()> {
     Ok(())
 }
 
+/// The stored result names the true reason for its missing trials.
+pub async fn a_new_member_ends_a_measurement(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    let add = "const measured = tabraft.measure({ fault: 'none', trials: 5 }).catch((error) => error.code);
+        while (!(await tabraft.scan('tabraft/measure/')).some(([key]) => key.split('/')[3] === '1'));
+        await tabraft.addNode({ learner: true });
+        return measured";
+    let code = tab.execute(add).await?;
+    ensure!(code == "CONFLICT", "{code}");
+    tab.reload().await?;
+    tab.press("open-measure").await?;
+    tab.until("document.body.textContent.includes('The membership was changed')")
+        .await
+}
+
 /// Deleting a key behind its back plants a loss.
 pub async fn a_lost_write_is_reported(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;

@@ -29,6 +29,7 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, measure::a_returning_follower_forces_an_election).alone(),
     entry!(CHROMIUM, measure::slow_links_are_named_as_the_cause),
     entry!(CHROMIUM, measure::repairs_are_announced),
+    entry!(CHROMIUM, measure::a_new_member_ends_a_measurement),
     entry!(CHROMIUM, measure::a_replay_returns_to_its_trial).alone(),
     entry!(CHROMIUM, measure::messages_move_no_control),
     entry!(CHROMIUM, measure::a_suspension_does_not_end_a_measurement).waiting(),

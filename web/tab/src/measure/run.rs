@@ -135,9 +135,11 @@ impl<'a> Run<'a> {
             _ => (Ending::Stopped, Ok(())),
         };
         let places = 0..self.rows.borrow().len();
+        let error = measured.as_ref().err().map(|error| &error.message);
+        let end = |row: &mut Row| (row.ended, row.error) = (Some(ending), error.cloned());
         let stored = places
             .filter(|place| self.rows.borrow()[*place].needs_more())
-            .try_for_each(|place| self.update_row(place, |row| row.ended = Some(ending)));
+            .try_for_each(|place| self.update_row(place, end));
         let undone = undo::finish(self.control, self.measure.data, self.undo.take()).await;
         measured.and(stored).and(undone)?;
         Ok(self.rows.take())
@@ -207,14 +209,24 @@ impl<'a> Run<'a> {
             (row.question, row.planned) = (plan.question, planned.trials);
         }
         let mut trial_ms = Vec::from_iter(plan.rows.iter().map(|row| row.trial_ms(&settings)));
+        let members = control.peers.state().members();
+        let check_members = || {
+            let are_same = control.peers.state().members() == members;
+            are_same.ok_or_else(|| changed("The membership"))
+        };
         while let Some(place) = self.next_row(&trial_ms) {
+            check_members()?;
             let (began_ms, planned) = (wall_ms(), &plan.rows[place]);
             if health::links(control) != links {
-                return Err(changed("A link or a member"));
+                return Err(changed("A link"));
             }
             self.set_conditions(own.clone().then(planned.change.clone()))
                 .await?;
-            self.planned_trial(place, planned.failure).await?;
+            if let Err(error) = self.planned_trial(place, planned.failure).await {
+                // A node that is being added or removed looks like one that is down or behind.
+                check_members()?;
+                return Err(error);
+            }
             trial_ms[place] = f64::midpoint(trial_ms[place], wall_ms() - began_ms);
         }
         Ok(())

@@ -78,7 +78,12 @@ fn shortfall(rows: &[Row]) -> Option<String> {
         Some(Ending::SettingChanged) => "a setting was changed",
         Some(Ending::Unrecovered) => "writes did not resume",
         Some(Ending::LostWrite) => "a write was lost",
-        Some(Ending::Failed) => "the cluster wasn't ready for another trial",
+        Some(Ending::Failed) => {
+            // Earlier builds didn't store the error.
+            let error = row.error.as_deref().unwrap_or_default();
+            let sentence = format!("An error ended this comparison after {trials}. {error}");
+            return Some(sentence.trim_end().to_owned());
+        }
     };
     Some(format!(
         "This comparison ended after {trials}, because {why}."

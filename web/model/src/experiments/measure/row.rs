@@ -95,6 +95,8 @@ pub struct Row {
     #[serde(default)]
     pub planned: u64,
     pub ended: Option<Ending>,
+    /// The message of the error that has ended it.
+    pub error: Option<String>,
     pub conditions: Conditions,
     pub trials: Vec<Outcome>,
     /// These four are of the trials that count. A wait until the repair sorts last, and is `None`.
@@ -132,6 +134,7 @@ impl Row {
             question: None,
             planned: 0,
             ended: None,
+            error: None,
             conditions,
             trials: Vec::new(),
             median_wait_ms: None,
