@@ -34,8 +34,7 @@ pub async fn has_only_disks(tab: &Tab, ids: &[u64]) -> Result<()> {
 
 /// One press restores, and each tab gets a new node. A write that has waited meanwhile keeps its session.
 pub async fn archive_brings_both_nodes_back(case: &Case) -> Result<()> {
-    // A spare worker of the first tab could take node 2 just before its wipe. The new node would then start there, too.
-    let first = case.open_healthy(2, &format!("{ON}&revive=manual")).await?;
+    let first = case.open_healthy(2, ON).await?;
     let second = case.open_host("main", "", 2).await?;
     second.put("x", "1").await?;
     second
