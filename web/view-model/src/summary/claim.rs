@@ -198,7 +198,7 @@ impl Claim {
             }
             Self::Absent { ids, why } => match why {
                 Absence::TabClosed => {
-                    with_verb(ids, "crashed with its tab.", "crashed, each with its tab.")
+                    with_verb(ids, "crashed with its tab.", "crashed, and have no tab left.")
                 }
                 Absence::Crashed => with_verb(ids, "has", "have") + " crashed.",
                 Absence::Stopped => are(ids, "stopped."),
