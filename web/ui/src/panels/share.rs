@@ -22,7 +22,7 @@ use view_model::navigation::open::Menu;
 use view_model::repeat::capture::Capture;
 use view_model::repeat::journal::{Entry, Journal};
 use view_model::repeat::words;
-use view_model::results::conditions::browser_name;
+use view_model::results::conditions::{browser_name, build_name};
 use view_model::results::markdown::markdown;
 
 /// Makes the link and the table. The page provides it as a context. Cheap to copy.
@@ -85,7 +85,7 @@ impl Sharing {
             Some(run) if run.verdict.is_some() => {}
             Some(run) => {
                 facts.push(("Recording saved on", date_and_zone(run.about.saved_ms)));
-                facts.push(("Saved by build", build_name(&run.about.build).to_owned()));
+                facts.push(("Saved by", build_name(&run.about.build)));
             }
             None => {
                 let is_simulated = self.engine() == Engine::Simulated;
@@ -113,14 +113,6 @@ impl Sharing {
             )
         }));
         markdown(&rows, &facts, time_of_day)
-    }
-}
-
-fn build_name(build: &str) -> &str {
-    if build.is_empty() {
-        "development"
-    } else {
-        build
     }
 }
 

@@ -56,6 +56,15 @@ pub fn time_zone(minutes_ahead: i32) -> String {
     }
 }
 
+/// Names a build by its number. A development build is slower, and has a version such as "0.1.0+20" instead.
+pub fn build_name(build: &str) -> String {
+    if build.contains('+') {
+        "a development build".to_owned()
+    } else {
+        format!("build {build}")
+    }
+}
+
 /// The browser and its major version, such as "Firefox 140", from its `User-Agent`.
 pub fn browser_name(user_agent: &str) -> Option<String> {
     // Each of these also claims to be the ones after it.
@@ -81,6 +90,13 @@ fn what_a_cluster_was_created_with_is_a_condition() {
     assert!(changed("durability", "relaxed").ends_with("ms, relaxed durability"));
     assert!(changed("archive", "on").ends_with("ms, with an archive"));
     assert!(describe_settings(&Settings::default()).ends_with("ms"));
+}
+
+#[test]
+fn a_development_build_is_called_so() {
+    let unnumbered = model::protocol::messages::BUILD;
+    assert_eq!(build_name(unnumbered), "a development build");
+    assert_eq!(build_name("5f3a"), "build 5f3a");
 }
 
 #[test]

@@ -6,7 +6,9 @@ use super::Sources;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::save::{save_png, save_text};
 use crate::widgets::time::{date_and_zone, time_of_day, zero_ms};
-use view_model::results::conditions::{describe_settings, settings_before};
+use browser::engine::user_agent;
+use tab::page::files;
+use view_model::results::conditions::{browser_name, build_name, describe_settings, settings_before};
 use view_model::time_bar::axis::Span;
 use view_model::timeline::{Timeline, report};
 
@@ -60,6 +62,17 @@ fn svg_file(sources: Sources, span: Span) -> String {
         "{kind}, drawn by tabraft. The date is {}.",
         date_and_zone(span.from_ms)
     )];
+    let browser = browser_name(&user_agent()).map(|name| format!(" in {name}"));
+    about.extend(match &run {
+        // Another program's trace comes from no build.
+        Some(run) if run.verdict.is_some() => None,
+        Some(run) => Some(format!("It was saved by {}.", build_name(&run.about.build))),
+        None => Some(format!(
+            "The page ran as {}{}.",
+            build_name(&files::build()),
+            browser.unwrap_or_default()
+        )),
+    });
     // The rows say what has changed since.
     let settings = match rows.first() {
         Some(first) => settings_before(first).cloned(),
