@@ -125,6 +125,9 @@ pub enum Observation {
     },
     NoReportedLeader,
     LeaderHidden,
+    /// etcd's alarms.
+    QuotaAlarm,
+    CorruptionAlarm,
     Silent {
         ids: Vec<u64>,
     },
@@ -317,6 +320,14 @@ impl Observation {
             }
             Self::NoReportedLeader => "No node says that it leads.".to_owned(),
             Self::LeaderHidden => "etcd doesn't tell this page which node leads.".to_owned(),
+            Self::QuotaAlarm => {
+                "etcd refuses puts, because it has reached its storage quota (alarm NOSPACE)."
+                    .to_owned()
+            }
+            Self::CorruptionAlarm => {
+                "etcd refuses requests, because its members' data differs (alarm CORRUPT)."
+                    .to_owned()
+            }
             Self::Silent { ids } => with_verb(ids, "doesn't", "don't") + " answer this page.",
         }
     }

@@ -2,12 +2,13 @@
 //! with them.
 
 use super::{Badge, Claim, Observation, Summary};
-use model::{State, Status};
+use model::{Code, State, Status};
 
 /// Describes the state of an etcd cluster.
 pub fn describe(status: &Status) -> Summary {
     let ids = status.ids(|node| node.state != State::Running);
-    let badge = if ids.is_empty() {
+    let alarm = alarm(status);
+    let badge = if ids.is_empty() && alarm.is_none() {
         Badge::Healthy
     } else {
         Badge::Degraded
@@ -20,10 +21,22 @@ pub fn describe(status: &Status) -> Summary {
         0 => Summary::of_page(Badge::Electing, Observation::NoReportedLeader),
         _ => Summary::of_page(badge, Observation::ReportedLeader { node, term }),
     };
+    summary.claims.extend(alarm.map(Claim::Page));
     summary
         .claims
         .extend((!ids.is_empty()).then_some(Claim::Page(Observation::Silent { ids })));
     summary
+}
+
+fn alarm(status: &Status) -> Option<Observation> {
+    status
+        .nodes
+        .iter()
+        .find_map(|node| match node.problem_code? {
+            Code::StorageFull => Some(Observation::QuotaAlarm),
+            Code::Damaged => Some(Observation::CorruptionAlarm),
+            _ => None,
+        })
 }
 
 /// Whether etcd answers but doesn't tell this page who leads: some versions tell that only to some
@@ -75,6 +88,12 @@ mod tests {
         assert_eq!(summary.badge, Badge::Healthy);
         let text = "etcd doesn't tell this page which node leads.";
         assert_eq!(summary.text(), text);
+        for (code, name) in [(Code::StorageFull, "NOSPACE"), (Code::Damaged, "CORRUPT")] {
+            let mut alarmed = status(2, [true; 3]);
+            alarmed.nodes[1].problem_code = Some(code);
+            let summary = describe(&alarmed);
+            assert!(summary.badge == Badge::Degraded && summary.text().contains(name));
+        }
         assert_eq!(said(2, [false; 3]).0, Badge::NoQuorum);
         assert_eq!(describe(&Status::default()).badge, Badge::Starting);
     }
