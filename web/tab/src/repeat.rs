@@ -33,9 +33,6 @@ const TICK_MS: f64 = 25.0;
 const WAIT_TIMEOUTS: f64 = 10.0;
 const WAIT_LEAST_MS: f64 = 10_000.0;
 
-/// The key of the [`Visit`] in `sessionStorage`.
-const VISIT_KEY: &str = "tabraft.repeated";
-
 pub struct Repeat {
     plan: Plan,
     visit: Rc<RefCell<Visit>>,
@@ -75,7 +72,7 @@ impl Visit {
 
     /// This tab's earlier visit of the same link, unless its cluster has been deleted.
     fn load(steps: &str) -> Option<Self> {
-        json::load_for_tab::<Self>(VISIT_KEY)
+        json::load_for_tab::<Self>(session::REPEATED)
             .filter(|visit| visit.steps == steps && lost_cluster::was_here(&visit.cluster))
     }
 
@@ -86,7 +83,7 @@ impl Visit {
     }
 
     fn store(&self) {
-        let stored = json::store_for_tab(VISIT_KEY, self);
+        let stored = json::store_for_tab(session::REPEATED, self);
         warn_if_failed("remember the link's cluster for a reload", stored);
     }
 }

@@ -112,6 +112,13 @@ pub mod session {
     pub const MESSAGES: &str = "tabraft.messages";
     /// The settings with which the visitor wants to run a link's experiment again, in a new cluster.
     pub const RUN_AGAIN: &str = "tabraft.run-again";
+    /// The cluster that this tab has created for a link's experiment.
+    pub const REPEATED: &str = "tabraft.repeated";
+
+    /// The writes that had no answer when the page ended.
+    pub fn open_writes(cluster: &str) -> String {
+        of_cluster(cluster) + "open-writes"
+    }
 
     pub fn hosted(cluster: &str) -> String {
         of_cluster(cluster) + "hosted"

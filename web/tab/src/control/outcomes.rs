@@ -19,7 +19,7 @@ use model::outcome::follower::Follower;
 use model::outcome::search::{Finding, Search};
 use model::outcome::{Missing, WriteId, WriteOutcome};
 use model::protocol::messages::{CommandResult, NodeCommand};
-use model::protocol::storage_keys::of_cluster;
+use model::protocol::storage_keys::session;
 use model::{State, Status};
 
 /// The pause between two rounds of questions, in milliseconds. Most writes are answered before the first round.
@@ -115,7 +115,7 @@ impl Outcomes {
         let with_search = |write| Some((self.for_next_page(ticket_of(&write))?, write));
         let writes = Vec::from_iter(writes.into_iter().filter_map(with_search));
         if !writes.is_empty() {
-            let stored = json::store_for_tab(&storage_key(&page.name), &writes);
+            let stored = json::store_for_tab(&session::open_writes(&page.name), &writes);
             warn_if_failed("remember the open writes for a reload", stored);
         }
     }
@@ -126,7 +126,7 @@ impl Outcomes {
         if page.capabilities.time {
             return Vec::new();
         }
-        json::take_for_tab(&storage_key(&page.name)).unwrap_or_default()
+        json::take_for_tab(&session::open_writes(&page.name)).unwrap_or_default()
     }
 
     /// `None` if the write was never sent.
@@ -314,11 +314,6 @@ impl Origin {
             Self::EarlierPage { follower, .. } => follower.clone(),
         }
     }
-}
-
-/// The key of the [`EarlierWrite`]s in `sessionStorage`.
-fn storage_key(cluster: &str) -> String {
-    of_cluster(cluster) + "open-writes"
 }
 
 /// The findings can only change when this changes.

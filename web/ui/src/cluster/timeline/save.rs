@@ -8,7 +8,9 @@ use crate::widgets::save::{save_png, save_text};
 use crate::widgets::time::{date_and_zone, time_of_day, zero_ms};
 use browser::engine::user_agent;
 use tab::page::files;
-use view_model::results::conditions::{browser_name, build_name, describe_settings, settings_before};
+use view_model::results::conditions::{
+    browser_name, build_name, describe_settings, settings_before,
+};
 use view_model::time_bar::axis::Span;
 use view_model::timeline::{Timeline, report};
 
