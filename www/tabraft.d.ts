@@ -146,10 +146,11 @@ declare namespace Tabraft {
     beside(options: Etcd & Ops): Promise<{ tabs: CheckedSpeed; etcd: CheckedSpeed }>;
 
     /**
-     * Whether this tab's operations are linearizable, and if not, the `reason`. `leftOut` counts the operations that the checker can't judge. It checks
-     * for at most `timeoutMs`, which is 5,000 by default.
+     * Whether this tab's operations are linearizable, and if not, the `reason`. `linearizable` is `null` if nothing was checked, or if a read has found a
+     * value that no known client wrote, which `reason` then names. `leftOut` counts the operations that the checker can't judge. It checks for at most
+     * `timeoutMs`, which is 5,000 by default.
      */
-    check(options?: Timed): Promise<{ linearizable: boolean; ops: number; leftOut: number; reason?: string }>;
+    check(options?: Timed): Promise<{ linearizable: boolean | null; ops: number; leftOut: number; reason?: string }>;
     /** This tab's operations. */
     history(): Promise<{ clockErrorMs: number; operations: Operation[] }>;
     /** The same as a file. */
@@ -439,7 +440,7 @@ declare namespace Tabraft {
    * tests. `suspension` means that the browser was suspended for more than 2 s. Single calls such as `put` or `crash` aren't listed.
    */
   type Disturbance = "load" | "speed-test" | "key-deletion" | "keep-writing" | "experiment" | "measurement" | "suspension";
-  type CheckedSpeed = Speed & { linearizable: boolean; judged: number };
+  type CheckedSpeed = Speed & { linearizable: boolean | null; judged: number };
   type Floor = { roundTripMs: number; workerRoundTripMs: number; transactionMs: number };
   type Etcd = { endpoints: string | string[]; user?: string; password?: string };
   /** `timeoutMs` limits each wait for the tabs' leader, and not the whole copy. It is 60,000 by default. */
