@@ -481,7 +481,7 @@ declare namespace Tabraft {
   /** The top of www/experiments/lab.js, in the sources, describes the fields of an experiment and of its steps. */
   type Experiment = {
     id: string; title: string; about: string; nodes: number; orMore?: boolean; query?: string;
-    settings?: Partial<LiveSettings>; varies?: (keyof LiveSettings)[]; destroys?: boolean; replaces?: boolean; durable?: boolean; real?: boolean; salvages?: boolean; archive?: boolean; speed?: number;
+    settings?: Partial<LiveSettings>; varies?: Array<keyof LiveSettings>; destroys?: boolean; replaces?: boolean; durable?: boolean; real?: boolean; salvages?: boolean; archive?: boolean; speed?: number;
     portable?: boolean; scripted?: boolean; labels?: string[]; steps: Step[]; outcome(lab: Lab): Awaitable<Finding[]>; after?(lab: Lab): unknown;
   };
   type Step = {

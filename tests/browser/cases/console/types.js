@@ -117,7 +117,8 @@ function compare(value, type, path) {
   if (value === undefined || (isOpaque && !all.some((name) => objects.has(name)))) return;
   if (value === null || typeof value !== "object") {
     const name = typeof value === "function" ? "=>" : value === null ? "null" : typeof value;
-    if (!all.includes(name) && !all.includes(JSON.stringify(value))) found.wrong.add(`${path} is ${value}`);
+    const isKey = all.includes("keyof") && all.some((owner) => objects.get(owner)?.has(value));
+    if (!isKey && !all.includes(name) && !all.includes(JSON.stringify(value))) found.wrong.add(`${path} is ${value}`);
     return;
   }
   const methods = [];
