@@ -103,11 +103,13 @@ fn messages() -> String {
 /// unpacks to too much is refused.
 pub async fn messages_of_another_raft(case: &Case) -> Result<()> {
     let tab = case.open_healthy(1, "").await?;
+    // It begins like a trace, because any other file is refused by its beginning.
     let bomb = "const part = new Uint8Array(1 << 20).fill(32); let left = 513;\
-                const text = new ReadableStream({ pull: (to) => (left-- ? to.enqueue(part) : to.close()) });\
+                const start = (to) => to.enqueue(new TextEncoder().encode(args));\
+                const text = new ReadableStream({ start, pull: (to) => (left-- ? to.enqueue(part) : to.close()) });\
                 const packed = await new Response(text.pipeThrough(new CompressionStream('gzip'))).blob();\
                 await tabraft.openRun(new File([packed], 'large.gz'))";
-    let wrong = error_of(tab.execute(bomb).await)?;
+    let wrong = error_of(tab.run(bomb, json!(messages())).await)?;
     ensure!(
         wrong.code == "BAD_FILE" && wrong.message.contains("512 MiB"),
         "{wrong}"
