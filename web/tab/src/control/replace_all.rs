@@ -1,7 +1,8 @@
 //! Lets new nodes take the place of all old ones, in the same tabs. Other clusters aren't affected.
 //!
 //! The tab that does it holds a lock, and tells the others. Each ends its nodes, waits for the lock, and reloads with the
-//! new nodes in the positions of its old ones. Any further new nodes are dealt out to the same positions, in turn. If the first tab dies, they reload with the nodes that the record has then.
+//! new nodes in the positions of its old ones. Any further new nodes are dealt out to the same positions, in turn. If the first
+//! tab crashes, the others reload with the nodes that the record has then.
 
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen_futures::spawn_local;
