@@ -81,6 +81,8 @@ pub async fn room_lesson(case: &Case) -> Result<()> {
         phone.agreement(3).await?;
         // It has missed the deletion, and must not blame the cluster for that.
         phone.ensure_absent("mine").await?;
+        // The checker leaves out a key that two devices write. This one gives it something to judge.
+        phone.put("only mine", "1").await?;
         let verdict = phone.call("check", json!([])).await?;
         ensure!(verdict["linearizable"] == true, "{verdict}");
         over_http(room, &phone).await?;
