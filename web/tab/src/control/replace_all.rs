@@ -13,7 +13,7 @@ use browser::lock::{self, Mode};
 use model::protocol::messages::TabMessage;
 use model::protocol::names;
 use model::settings::Hosting;
-use model::tab::Event;
+use model::tab::{Event, Placement};
 use model::{ApiError, Code};
 use storage::registry::{self, ClusterRecord, RegistryError};
 
@@ -76,6 +76,9 @@ impl Control {
                 .open_tab_of(*id)
                 .map_or(takes_rest, |tab| tab == own)
         });
+        // A node that is down may have failed to start in another tab, whose URL then names its successor.
+        let mut down = hosted.clone();
+        down.retain(|id| peers.placement(*id) != Placement::Here);
         peers.tab.send(Event::Close);
         page.set_ready(Err(ApiError::new(
             Code::Closed,
@@ -96,7 +99,8 @@ impl Control {
                 };
                 self.settings.store_for(record.identity);
                 lost_cluster::remember(&page.name, record.identity);
-                reload::remember(&page.name, own, &in_place_of(&hosted, &record.members));
+                let [hosted, down] = [hosted, down].map(|ids| in_place_of(&ids, &record.members));
+                reload::remember(&page.name, own, &hosted, &down);
                 if let Hosting::Nodes(ids) = page.settings().host {
                     // A node's window stays that of one node, and runs the further ones as guests.
                     let successors = record.members.get(..old.len()).unwrap_or(&record.members);

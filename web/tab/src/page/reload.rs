@@ -13,15 +13,17 @@ use model::{ApiError, Code};
 pub struct Before {
     pub tab: TabId,
     pub hosted: Vec<u64>,
+    /// Those of them that didn't run in this tab. It hosts them only if no other tab does.
+    pub stand_in: Vec<u64>,
 }
 
 /// Without session storage, a reloaded tab hosts what no other tab hosts, like a new one.
-pub fn remember(cluster: &str, tab: &str, hosted: &[u64]) {
-    let ids: Vec<String> = hosted.iter().map(u64::to_string).collect();
+pub fn remember(cluster: &str, tab: &str, hosted: &[u64], stand_in: &[u64]) {
+    let list = |ids: &[u64]| Vec::from_iter(ids.iter().map(u64::to_string)).join(",");
     if let Some(storage) = web_storage::session() {
         let stored = storage.set_item(
             &session::hosted(cluster),
-            &format!("{tab};{}", ids.join(",")),
+            &format!("{tab};{};{}", list(hosted), list(stand_in)),
         );
         warn_if_failed("remember this tab's nodes for a reload", stored);
     }
@@ -118,9 +120,12 @@ fn take(key: &str) -> Option<String> {
 
 fn parse(stored: &str) -> Before {
     let (tab, ids) = stored.split_once(';').unwrap_or_default();
+    let (hosted, stand_in) = ids.split_once(';').unwrap_or((ids, ""));
+    let list = |ids: &str| ids.split(',').filter_map(|id| id.parse().ok()).collect();
     Before {
         tab: tab.into(),
-        hosted: ids.split(',').filter_map(|id| id.parse().ok()).collect(),
+        hosted: list(hosted),
+        stand_in: list(stand_in),
     }
 }
 
@@ -135,8 +140,10 @@ mod tests {
         let two = Before {
             tab: "ab".into(),
             hosted: vec![1, 3],
+            stand_in: vec![3],
         };
-        assert_eq!(parse("ab;1,3"), two);
+        assert_eq!(parse("ab;1,3;3"), two);
+        assert_eq!(parse("ab;1,3").hosted, two.hosted);
         for nothing in ["", "1,2", ";", ";x"] {
             assert_eq!(parse(nothing), Before::default(), "{nothing}");
         }

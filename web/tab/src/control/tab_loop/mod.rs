@@ -185,7 +185,7 @@ impl Loop {
         let peers = self.control.peers;
         if let Some(connection) = peers.connection() {
             let here = self.events.get().here();
-            reload::remember(&peers.page.name, &connection.tabs.tab, &here);
+            reload::remember(&peers.page.name, &connection.tabs.tab, &here, &[]);
         }
     }
 }

@@ -116,7 +116,7 @@ async fn host_free_nodes(
     };
     for id in before.hosted.iter().copied().filter(is_in_other_tab) {
         // On a new visit, the other tab may have had them for a long time.
-        if !reload::is_new_visit() {
+        if !reload::is_new_visit() && !before.stand_in.contains(&id) {
             take_over(control, id);
         }
     }
