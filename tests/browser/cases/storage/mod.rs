@@ -52,6 +52,8 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, recovery::damaged_disks_are_read).quick(),
     entry!(CHROMIUM, recovery::a_lost_file_costs_only_its_record),
     entry!(CHROMIUM, recovery::a_loss_is_confirmed_first),
+    entry!(CHROMIUM, recovery::a_damaged_node_is_not_moved),
+    entry!(CHROMIUM, recovery::successors_of_failed_nodes_have_one_tab),
     entry!(CHROMIUM, recovery::advice_keeps_the_majority),
     entry!(CHROMIUM of ALL, newer_data::newer_disks_are_left_alone).quick(),
     entry!(CHROMIUM, newer_data::flipped_versions_on_disks_are_damage),

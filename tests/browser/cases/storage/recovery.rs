@@ -116,3 +116,58 @@ pub async fn advice_keeps_the_majority(case: &Case) -> Result<()> {
         .await?;
     tab.ensure_value("a", "1").await
 }
+
+/// A move restarts a node, so no button moves a running node whose disk is damaged.
+pub async fn a_damaged_node_is_not_moved(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.put("a", "1").await?;
+    tab.agreement(3).await?;
+    tab.call_each("corrupt", 1..=2).await?;
+    tab.says("sentence", "nodes 1 and 2").await?;
+    for (button, id) in [("card-open-tab-2", 2), ("map-side-by-side", 1)] {
+        tab.press(button).await?;
+        tab.until(&format!(
+            "document.body.innerText.includes(`Node {id} can't move`)"
+        ))
+        .await?;
+    }
+    tab.healthy(3).await?;
+    hosts(&tab, &[1, 2, 3]).await
+}
+
+/// Two nodes fail at their start in tabs of their own. Those tabs get their successors, and the first tab doesn't wait for them.
+pub async fn successors_of_failed_nodes_have_one_tab(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "").await?;
+    tab.put("a", "1").await?;
+    tab.agreement(3).await?;
+    let mut others = Vec::new();
+    for id in [2, 3] {
+        tab.call("corrupt", json!([id])).await?;
+        others.push(case.open_host("main", "", id).await?);
+        tab.sees_state(id, "failed").await?;
+    }
+    tab.claims("help", "Continue(Data)").await?;
+    // The other tabs get their nodes first, as they do when this one loads slowly.
+    let lock = model::protocol::names::opening_lock(&tab.status().await?.cluster);
+    let holder = Tab::open_blank(&case.browser).await?;
+    holder.navigate(&case.server.blank()).await?;
+    let hold =
+        "await new Promise((held) => navigator.locks.request(args, () => new Promise(held)))";
+    holder.run(hold, json!(lock)).await?;
+    tab.press("help").await?;
+    tab.press("confirm-continue").await?;
+    for (other, id) in others.iter().zip([5, 6]) {
+        hosts(other, &[id]).await?;
+    }
+    holder.close().await?;
+    hosts(&tab, &[4]).await?;
+    tab.healthy(3).await?;
+    tab.call("crash", json!([5])).await?;
+    let status = tab.sees_state(5, "stopped").await?;
+    let waits = status
+        .nodes
+        .iter()
+        .any(|node| node.problem_code == "HOSTED_ELSEWHERE");
+    ensure!(!waits, "{status:?}");
+    Ok(())
+}

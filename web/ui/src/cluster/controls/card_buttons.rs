@@ -145,7 +145,10 @@ fn row<const N: usize>(
                 Button::Verb(verb) => _ = controls.run(verb, id, action).await?,
                 Button::Reopen => _ = controls.run(Verb::OpenTab, id, action).await?,
                 Button::ReopenWindow => controls.windows()?.show(id).await?,
-                Button::MoveHere => controls.windows()?.move_here(id).await?,
+                Button::MoveHere => {
+                    controls.check_movable(|node| node.id == id)?;
+                    controls.windows()?.move_here(id).await?
+                }
                 Button::RestartHere => _ = controls.run(Verb::Start, id, action).await?,
                 Button::Write => controls.put_at.set(Some(id)),
                 Button::CutOff => change_side(SideChange::CutOffWith(Vec::new())).await?,

@@ -23,7 +23,10 @@ pub async fn run(verb: Verb, controls: Controls, id: u64) -> Result<Said, ApiErr
         Verb::Stop => nodes.stop_for_good(id).await?,
         Verb::Pause => nodes.pause(id, None).await?,
         Verb::Resume => nodes.resume(id).await?,
-        Verb::OpenTab => nodes.open_tab(id).await?,
+        Verb::OpenTab => {
+            controls.check_movable(|node| node.id == id)?;
+            nodes.open_tab(id).await?
+        }
         Verb::TransferLeader => _ = members.change(Goal::TransferLeader(id)).await?,
         Verb::Promote => _ = members.change(Goal::Promote(id)).await?,
         Verb::Remove => _ = members.change(Goal::Remove(id)).await?,

@@ -6,10 +6,10 @@ use super::Controls;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_control;
 use crate::widgets::input::is_touch_screen;
-use model::ApiError;
 use model::cluster::windows::NODES;
 use model::label;
 use model::settings::activity::Kind;
+use model::{ApiError, Code, NodeStatus};
 use tab::control::windows::Windows;
 use view_model::navigation::control::Control;
 use view_model::node_view::outside::next_window;
@@ -18,6 +18,18 @@ use view_model::text::node_names::with_verb;
 impl Controls {
     pub(super) fn windows(self) -> Result<&'static Windows, ApiError> {
         Ok(self.client.cluster().control()?.windows)
+    }
+
+    /// A move restarts a node, which a node with a damaged disk may not survive. Nobody expects that of a move, so it is refused.
+    pub(super) fn check_movable(self, moves: impl Fn(&NodeStatus) -> bool) -> Result<(), ApiError> {
+        let status = untrack(|| self.live.status_with_wiped());
+        let damaged = status.ids(|node| node.as_of.has_unread_damage && moves(node));
+        damaged.first().map_or(Ok(()), |id| {
+            let sentence = format!(
+                "Node {id} can't move, because a move restarts it, and its disk was damaged."
+            );
+            Err(ApiError::new(Code::Conflict, sentence))
+        })
     }
 
     /// A handler of clicks. The windows themselves show a success.
@@ -73,7 +85,10 @@ pub fn OpenWindows(
 ) -> impl IntoView {
     let is_offered = controls.offers_first_window(action);
     let begin = async move |windows: &'static Windows| match untrack(|| controls.next_window()) {
-        Some(id) => windows.begin(id).await,
+        Some(id) => {
+            controls.check_movable(|node| node.id == id)?;
+            windows.begin(id).await
+        }
         None => Ok(()),
     };
     view! {
@@ -109,6 +124,10 @@ pub fn ShowWindow(
             if is_open() { "Show" } else { "Open" }
         )
     };
+    let show = async move |windows: &'static Windows| {
+        controls.check_movable(|node| node.id == id && !untrack(is_open))?;
+        windows.show(id).await
+    };
     view! {
         <button
             class="show-window"
@@ -117,7 +136,7 @@ pub fn ShowWindow(
             data-testid=format!("{hook}-{id}")
             title=meaning
             aria-label=meaning
-            on:click=controls.with_windows(action, async move |windows| windows.show(id).await)
+            on:click=controls.with_windows(action, show)
         >
             {label}
         </button>
@@ -162,7 +181,11 @@ pub fn WindowBar(controls: Controls) -> impl IntoView {
 /// Closes the nodes' windows.
 #[component]
 pub fn BringBack(controls: Controls, action: ActionStatus, hook: &'static str) -> impl IntoView {
-    let bring_back = async |windows: &'static Windows| {
+    let bring_back = async move |windows: &'static Windows| {
+        let known = controls.live.windows.get_untracked();
+        controls.check_movable(|node| {
+            known.open.contains(&node.id) || !node.here && known.viewed.is_none()
+        })?;
         windows.bring_back().await?;
         focus_control(Control::KeyField);
         Ok(())
