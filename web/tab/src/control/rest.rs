@@ -79,7 +79,7 @@ impl Control {
         let record = self.replace_all(replace).await?;
         if let Some(disk) = from {
             let notice = format!(
-                "New nodes continue with {}, as of index {}. Writes that it lacks are lost.",
+                "New nodes continue with {}, as of index {}. Any writes that it lacks are lost.",
                 DiskData::name_of(disk.node),
                 disk.index
             );

@@ -4,8 +4,8 @@ use super::allowed_verbs::AllowedVerbs;
 use super::verb::Verb;
 use crate::text::figures::grouped;
 use crate::text::node_names::with_verb;
-use model::label;
 use model::worker::inside::DiskPage;
+use model::{State, label};
 use tabraft::wire::Quorum;
 
 /// What a verb will destroy, or `None` if it can be undone.
@@ -30,10 +30,15 @@ pub fn warning(verb: Verb, of: &AllowedVerbs) -> Option<String> {
             } else {
                 "a record in the middle"
             };
-            format!(
-                "Corrupt {which} of node {id}'s write-ahead log for good? If the node stops while that \
-                 record is on its disk, it can never run again."
-            )
+            let then = match of.state {
+                State::Running | State::Paused => {
+                    "If the node stops while that record is on its disk, it can never run again."
+                }
+                State::Stopped | State::Failed => {
+                    "The node is down, so it can then never run again."
+                }
+            };
+            format!("Corrupt {which} of node {id}'s write-ahead log for good? {then}")
         }
         Verb::DamageSnapshot => format!(
             "Corrupt node {id}'s newest snapshot for good? Without an older snapshot and the log \

@@ -218,7 +218,7 @@ Absence::Failed(code) => format!(
                     with_verb(ids, "has", "have"),
                     failure(*code)
                 ),
-                Absence::LostData => with_verb(ids, "has lost its", "have lost their") + " data.",
+                Absence::LostData => with_verb(ids, "can't restart from its disk.", "can't restart from their disks."),
             },
             Self::TooFew {
                 running,
@@ -229,7 +229,7 @@ Absence::Failed(code) => format!(
                 format!("{running} of {voters} voters {is} running. Writes need {missing} more.")
             }
             Self::MajorityLost(Left::Data) => {
-                "New nodes can continue with the newest data that can still be read. Writes that it lacks are lost.".to_owned()
+                "New nodes can continue with the newest data that can still be read. Any writes that it lacks are lost.".to_owned()
             }
             Self::MajorityLost(Left::Nothing) => {
                 "New nodes can start empty. All committed writes are lost.".to_owned()
@@ -296,7 +296,7 @@ impl Observation {
                 let then = match (is_needed, ids.len()) {
                     (false, _) => "A node checks its disk when it starts.",
                     (true, 1) => "If that node stops, the majority may be lost for good.",
-                    (true, _) => "If those nodes stop, the majority may be lost for good.",
+                    (true, _) => "If too many of them stop, the majority may be lost for good.",
                 };
                 format!("{} damaged. {then}", disks(ids, "was", "were"))
             }

@@ -224,7 +224,7 @@ fn no_quorum_and_all_data_intact() {
 #[test]
 fn no_quorum_and_data_lost() {
     let down = [1, 2, 3].map(|id| (id, State::Failed));
-    let text = "Nodes 1, 2 and 3 have lost their data. New nodes can start empty. All committed writes are lost.";
+    let text = "Nodes 1, 2 and 3 can't restart from their disks. New nodes can start empty. All committed writes are lost.";
     let status = failed_by(with(cluster(3), &down), Code::Forgotten);
     check(
         &status,
@@ -235,7 +235,7 @@ fn no_quorum_and_data_lost() {
     );
 
     // A damaged disk isn't empty.
-    let text = "Nodes 1, 2 and 3 have lost their data. New nodes can continue with the newest data that can still be read. Writes that it lacks are lost.";
+    let text = "Nodes 1, 2 and 3 can't restart from their disks. New nodes can continue with the newest data that can still be read. Any writes that it lacks are lost.";
     let status = failed_by(status, Code::Damaged);
     let help = Some(Help::Continue(Left::Data));
     check(&status, &[], Badge::NoQuorum, text, help);
@@ -243,7 +243,7 @@ fn no_quorum_and_data_lost() {
     // Node 1 is intact and has only run out of space.
     let mut status = failed_by(with(cluster(3), &down), Code::Damaged);
     status.nodes[0].problem_code = Some(Code::StorageFull);
-    let text = "Node 1 has failed: disk is full. Nodes 2 and 3 have lost their data. New nodes can continue with the newest data that can still be read. Writes that it lacks are lost.";
+    let text = "Node 1 has failed: disk is full. Nodes 2 and 3 can't restart from their disks. New nodes can continue with the newest data that can still be read. Any writes that it lacks are lost.";
     check(&status, &[], Badge::NoQuorum, text, help);
 }
 
@@ -453,8 +453,7 @@ fn a_lost_node_is_replaced_and_a_failed_one_started() {
     check(&status, &[], Badge::Degraded, text, Some(Help::Start(3)));
 
     let status = failed_by(status, Code::Damaged);
-    let text =
-        "Node 2 leads in term 5. Node 3 has lost its data. If another voter fails, writes stop.";
+    let text = "Node 2 leads in term 5. Node 3 can't restart from its disk. If another voter fails, writes stop.";
     check(&status, &[], Badge::Degraded, text, Some(Help::Replace(3)));
 }
 
@@ -812,7 +811,7 @@ fn a_damaged_node_that_the_majority_needs_is_not_restarted() {
         status
     };
     let help = |status: &Status| summary(status, &[]).help;
-    let text = "Node 2 leads in term 5. The disks of nodes 1 and 2 were damaged. If those nodes stop, the majority may be lost for good.";
+    let text = "Node 2 leads in term 5. The disks of nodes 1 and 2 were damaged. If too many of them stop, the majority may be lost for good.";
     let both = damaged(cluster(3), &[1, 2]);
     check(
         &both,

@@ -32,7 +32,7 @@ pub const CAPABILITIES: Capabilities = Capabilities {
     words: Words {
         place: "simulated",
         nodes: "These real nodes run in simulated time.",
-        link: "Opens this run at the same moment in any browser. It contains everything you did here. If you \
+        link: "Opens this run at the same moment. It contains everything you did here. If you \
                copied a real cluster, it also contains its data, even deleted values.",
         refusal: "needs real tabs. This cluster is simulated.",
         ..tabs::CAPABILITIES.words

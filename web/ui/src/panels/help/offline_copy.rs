@@ -8,10 +8,11 @@ use crate::widgets::action::{ActionMessage, ActionStatus};
 use tab::page::offline_copy;
 use view_model::navigation::panel::Panel;
 
-const NOT_STORED: &str = "This page needs its server to open and to start nodes. An offline copy removes that need, but \
+const NOT_STORED: &str = "This page needs its server to open, and may need it to start nodes. An offline copy removes that need, but \
     can disturb experiments in which you kill a tab's process or cut the power.";
 const STORED: &str = "This browser has an offline copy, so the page works without its server. Remove the copy before you \
-    kill a tab's process or cut the power, because it can disturb such experiments. Your data stays.";
+    kill a tab's process or cut the power, because it can disturb such experiments. Your data stays, but the page then opens \
+    only while its server runs.";
 
 /// A part of *About*. It is shown only if this page can be stored.
 #[component]
