@@ -5,18 +5,7 @@ use crate::kv::{Applied, Op, Outcome};
 use crate::wire::{Answer, Ask, MemberChange, Membership};
 
 pub fn operation(op: &Op) -> String {
-    match op {
-        Op::Put { key, value } => format!("{key}={}", text(value)),
-        Op::Delete { key } => format!("delete {key}"),
-        Op::Cas {
-            key,
-            expected,
-            value,
-        } => {
-            let expected = expected.as_ref().map_or("nothing".to_owned(), |e| text(e));
-            format!("{key}: {expected} to {}", text(value))
-        }
-    }
+    op.transcribed(text)
 }
 
 /// A value as text, or its size if it is long.

@@ -6,6 +6,7 @@
 //! - [`page`]: reads the pairs with a prefix, a bounded part at a time
 //! - [`session`]: the session table (Raft thesis, section 6.3)
 //! - [`tally`]: a summary of pairs, to compare two clusters
+//! - [`words`]: how operations are shown
 //!
 //! The state depends only on the log. There is no clock, no randomness and no map with a random
 //! order.
@@ -17,6 +18,7 @@ pub mod page;
 pub mod session;
 pub mod store;
 pub mod tally;
+pub mod words;
 
 pub use command::{Command, Op, Outcome, Refusal};
 pub use store::{Applied, Store};

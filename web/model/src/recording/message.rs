@@ -1,7 +1,7 @@
 //! A message as the map and the diagram show it: who sends what to whom, in a few words.
 
 use serde::{Deserialize, Serialize};
-use tabraft::kv::{Op, Outcome, Refusal};
+use tabraft::kv::{Outcome, Refusal};
 use tabraft::node::Rules;
 use tabraft::wire::{Address, Answer, Ask, Body, RaftKind, RaftMessage, Read, Reply, Request};
 
@@ -292,21 +292,7 @@ fn request_content(requests: &[Request]) -> Option<Content> {
             },
             _,
         ) if crate::outcome::is_give_up(*session, *seq) => with_key("cancel write:", op.key()),
-        (
-            Ask::Write {
-                op: Op::Delete { key },
-                ..
-            },
-            _,
-        ) => with_key("delete", key),
-        (
-            Ask::Write {
-                op: Op::Cas { key, .. },
-                ..
-            },
-            _,
-        ) => with_key("swap", key),
-        (Ask::Write { op, .. }, _) => with_key("write", op.key()),
+        (Ask::Write { op, .. }, _) => with_key(op.verb(), op.key()),
         (
             Ask::Get {
                 key,

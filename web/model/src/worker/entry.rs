@@ -160,7 +160,7 @@ fn asks(content: &Content) -> (&'static str, String) {
             session: NO_SESSION,
             op,
             ..
-        } => op_words(op),
+        } => (op.name(), op.description(quoted)),
         Content::Write { session, seq, op } if is_give_up(*session, *seq) => (
             "session",
             format!(
@@ -170,8 +170,8 @@ fn asks(content: &Content) -> (&'static str, String) {
             ),
         ),
         Content::Write { session, seq, op } => {
-            let (kind, text) = op_words(op);
-            (kind, format!("{text}, write {seq} of session {session}"))
+            let text = op.description(quoted);
+            (op.name(), format!("{text}, write {seq} of session {session}"))
         }
         Content::Membership(changes) => {
             let text = match changes.as_slice() {
@@ -181,24 +181,6 @@ fn asks(content: &Content) -> (&'static str, String) {
             ("membership", text)
         }
         Content::Unknown => ("unknown", "bytes that this version cannot read".to_owned()),
-    }
-}
-
-fn op_words(op: &Op) -> (&'static str, String) {
-    let key = quoted(op.key().as_bytes());
-    match op {
-        Op::Put { value, .. } => ("put", format!("put {key} = {}", quoted(value))),
-        Op::Delete { .. } => ("delete", format!("delete {key}")),
-        Op::Cas {
-            expected, value, ..
-        } => {
-            let condition = match expected {
-                Some(expected) => format!("it is {}", quoted(expected)),
-                None => "the key doesn't exist".to_owned(),
-            };
-            let value = quoted(value);
-            ("cas", format!("put {key} = {value} if {condition}"))
-        }
     }
 }
 
