@@ -16,10 +16,6 @@ WASM := --target wasm32-unknown-unknown
 # The tests of these crates need a browser.
 WEB := browser storage worker tab ui
 
-# Only the simulation needs this feature. If the page and the nodes have it too, Cargo compiles the core once. A release of
-# them doesn't compile with it.
-DEV_FEATURES := --features tabraft/planted
-
 BROWSER_TESTS := cargo test --test browser
 MAIN_CASES := TABRAFT_DIST="$(CURDIR)/target/page" $(BROWSER_TESTS) -- --main
 RELEASE_CASES := TABRAFT_DIST="$(CURDIR)/dist" $(BROWSER_TESTS) --
@@ -37,15 +33,11 @@ stage = @echo "== $(1)"; { $(2); } || exit; \
 both = { $(1); } >&2 | nice -n $(or $(3),19) $(2)
 
 # $(call compile,serve) installs these tools and compiles the page for development. The last crates keep only one core busy,
-# so the other builds wasm-bindgen, if that is necessary. Trunk reports errors in the code.
+# so the other builds wasm-bindgen, if that is necessary. Errors in the code are left to Trunk, so that they appear once.
 define compile
 	@web/setup.sh $(1) --no-wasm-bindgen
-	@$(call both,cargo build $(WASM) -p ui --bin app $(DEV_FEATURES) || true,web/setup.sh serve)
+	@$(call both,cargo build $(WASM) -p ui -p worker -p simulation --bins 2>&1 | grep --line-buffered Compiling || true,web/setup.sh serve)
 endef
-
-# A release build of the page. Optimizing a program keeps one core busy, so the two largest are built at once. Trunk would
-# build them in turn. The simulation must stay out of that command, because Cargo would give its features to the others.
-release = cargo build --quiet --release $(WASM) -p ui -p worker --bins && trunk build --release
 
 # Packages that build.
 TOOL := cargo run --quiet --bin tabraft-release --
@@ -73,11 +65,11 @@ serve: ## Build the page, serve it on http://127.0.0.1:8080 and rebuild on chang
 	  echo "Port $(PORT) is taken. Choose another one: make serve PORT=$$(( $(PORT) + 1 ))"; exit 1; fi
 	@echo "== http://127.0.0.1:$(PORT) once it is built; Ctrl-C ends it"
 	$(if $(PROFILE),@web/setup.sh serve,$(call compile,serve))
-	@trunk serve $(if $(PROFILE),--cargo-profile $(PROFILE),$(DEV_FEATURES)) --port $(PORT) --dist target/page
+	@$(if $(PROFILE),TRUNK_BUILD_CARGO_PROFILE=$(PROFILE)) trunk serve --port $(PORT) --dist target/page
 
 .PHONY: build
 build: setup-build ## Put a release build into dist/, for any static file server
-	@$(release)
+	@trunk build --release
 	@echo "== dist/ is ready: $$(du -sh dist | cut -f1)"
 
 .PHONY: package
@@ -102,7 +94,7 @@ test-native:
 	$(call stage,native tests and planted bugs,cargo test)
 test-page:
 	$(call compile,test)
-	@trunk build $(DEV_FEATURES) --dist target/page
+	@trunk build --dist target/page
 
 # Installing and building a release often keep only one core busy, and browsers often wait. So each of them has other work beside it.
 # Beside browsers, that work may get no processor for minutes, and so must have no time limits.
@@ -113,7 +105,7 @@ test-ci: ## Test what each change must pass: also lints, and the quick cases of 
 	@# Otherwise the program's build script would read the old page while Trunk replaces it.
 	@rm -rf dist target/browser-failures.txt
 	$(call stage,release build and unit tests in Chromium; meanwhile native tests, \
-	  $(call both,$(release) && $(MAKE) test-wasm,$(MAKE) START=$(START) test-native test-programs,2))
+	  $(call both,trunk build --release && $(MAKE) test-wasm,$(MAKE) START=$(START) test-native test-programs,2))
 	$(call stage,the other lints,$(MAKE) lint-rest)
 	$(call stage,main browser tests,$(MAIN_CASES))
 	$(call stage,browser tests of the release,$(RELEASE_CASES) --quick $(OR_REASONS))
@@ -145,7 +137,7 @@ test-wasm:
 	@export CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER=wasm-bindgen-test-runner \
 	  WASM_BINDGEN_TEST_WEBDRIVER_JSON="$(CURDIR)/web/webdriver.json" \
 	  CHROMEDRIVER="$${CHROMEDRIVER:-$$(command -v chromedriver)}" WASM_BINDGEN_TEST_TIMEOUT=120; \
-	  cargo test --profile dev $(addprefix -p ,$(WEB)) $(DEV_FEATURES) $(WASM); \
+	  cargo test --profile dev $(addprefix -p ,$(WEB)) $(WASM); \
 	  cargo test --profile dev -p simulation --test replay $(WASM)
 
 .PHONY: lint lint-page lint-native lint-crates lint-rest
@@ -236,7 +228,7 @@ fuzz: setup-rust ## Fuzz everything that reads bytes from outside (FUZZ_SECONDS=
 bench: ## Measure tabraft, the limit of the browser and etcd (QUICK=1, PARTS="limit failover", PARTS=grid)
 	@web/setup.sh bench
 	@[ -n "$${TABRAFT_DIST:-}" ] || $(MAKE) build
-	@trunk build $(DEV_FEATURES) --dist target/page
+	@trunk build --dist target/page
 	@TABRAFT_DIST="$${TABRAFT_DIST:-$(CURDIR)/dist}" cargo run --profile measure -p tabraft-bench -- $(if $(QUICK),--quick) $(PARTS)
 
 .PHONY: bench-core

@@ -4,9 +4,9 @@
 //! repeats it and compares a hash of every byte. So every `Change` that alters those bytes begins
 //! a new edition, and a run is repeated without the changes that came after it.
 //!
-//! Going back needs the feature `planted`. Without it, the compiler removes the old behaviour.
+//! Only simulations go back. A release of the page or of a node's worker can't.
 
-use std::cell::Cell;
+use crate::switch::Switch;
 
 /// The edition of this build.
 pub const CURRENT: u8 = 7;
@@ -50,22 +50,17 @@ pub(crate) enum Change {
 }
 
 thread_local! {
-    static EDITION: Cell<u8> = const { Cell::new(CURRENT) };
+    static EDITION: Switch<u8> = const { Switch::new(CURRENT) };
 }
 
 /// Makes everything in this thread behave as in this edition.
-#[cfg(feature = "planted")]
 pub fn set(edition: u8) {
-    EDITION.set(edition);
+    EDITION.with(|current| current.set(edition));
 }
 
 /// The edition of this thread.
 pub fn get() -> u8 {
-    if cfg!(feature = "planted") {
-        EDITION.get()
-    } else {
-        CURRENT
-    }
+    EDITION.with(Switch::get)
 }
 
 /// Whether this thread repeats a run from before a change.

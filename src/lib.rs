@@ -53,8 +53,7 @@
 //! - [`check`]: the properties that every run must satisfy. The page also uses its linearizability
 //!   checker
 //! - [`sim`]: a simulated cluster with faults, in one thread, reproducible from a seed
-//! - [`planted`]: deliberate bugs that the checks must catch. Planting one needs the feature
-//!   `planted`
+//! - [`planted`]: deliberate bugs that the checks must catch
 //! - [`edition`]: the behaviour of earlier builds, to repeat their simulated runs
 //!
 //! # Where to go on
@@ -78,6 +77,7 @@ pub mod kv;
 pub mod node;
 pub mod planted;
 pub mod sim;
+mod switch;
 #[doc(hidden)]
 pub mod text;
 pub mod wal;

@@ -1,11 +1,11 @@
 //! Deliberate bugs, planted one at a time to test that the checks catch each of them (`make
-//! sim-mutants`). Only `plant` of the feature `planted` switches one on. Without the feature,
-//! [`is`] is the constant `false`. A release of the page or its nodes doesn't compile with it.
+//! sim-mutants`). Only simulations call [`plant`]. A release build fails if the page or a node's
+//! worker contains a way to do so.
 //!
 //! Most are mistakes of the simulated host (`src/sim/sabotage.rs`). Only those that a host can't
 //! make are in a node's own code.
 
-use std::cell::Cell;
+use crate::switch::Switch;
 
 /// A mistake that an implementation of Raft could make.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -254,48 +254,41 @@ pub enum Rule {
     ConfirmedRead,
 }
 
-/// Whether this build has the feature `planted`, and so can plant bugs and run earlier editions.
-pub const IS_ENABLED: bool = cfg!(feature = "planted");
-
 thread_local! {
-    static PLANTED: Cell<Option<Bug>> = const { Cell::new(None) };
-    static OMITTED: Cell<Option<Rule>> = const { Cell::new(None) };
-    static IN_CLIENT: Cell<Option<ClientBug>> = const { Cell::new(None) };
+    static PLANTED: Switch<Option<Bug>> = const { Switch::new(None) };
+    static OMITTED: Switch<Option<Rule>> = const { Switch::new(None) };
+    static IN_CLIENT: Switch<Option<ClientBug>> = const { Switch::new(None) };
 }
 
 /// Plants a bug in this thread, replacing the one before. `None` removes it.
-#[cfg(feature = "planted")]
 pub fn plant(bug: Option<Bug>) {
-    PLANTED.set(bug);
+    PLANTED.with(|planted| planted.set(bug));
 }
 
 /// The same for the clients of this thread.
-#[cfg(feature = "planted")]
 pub fn plant_in_client(bug: Option<ClientBug>) {
-    IN_CLIENT.set(bug);
+    IN_CLIENT.with(|planted| planted.set(bug));
 }
 
 /// Takes a rule out of the nodes of this thread, and restores the one before.
-#[cfg(feature = "planted")]
 pub fn omit(rule: Option<Rule>) {
-    OMITTED.set(rule);
+    OMITTED.with(|omitted| omitted.set(rule));
 }
 
-/// Always `None` without the feature `planted`.
 pub(crate) fn omitted() -> Option<Rule> {
-    if IS_ENABLED { OMITTED.get() } else { None }
+    OMITTED.with(Switch::get)
 }
 
-/// Whether this bug is planted in this thread. Always `false` without the feature `planted`.
+/// Whether this bug is planted in this thread.
 pub fn is(bug: Bug) -> bool {
-    IS_ENABLED && PLANTED.get() == Some(bug)
+    PLANTED.with(Switch::get) == Some(bug)
 }
 
 /// Whether any [`Bug`] is planted in this thread, or a [`Rule`] omitted.
 pub(crate) fn is_any() -> bool {
-    IS_ENABLED && PLANTED.get().is_some() || omitted().is_some()
+    PLANTED.with(Switch::get).is_some() || omitted().is_some()
 }
 
 pub(crate) fn is_in_client(bug: ClientBug) -> bool {
-    IS_ENABLED && IN_CLIENT.get() == Some(bug)
+    IN_CLIENT.with(Switch::get) == Some(bug)
 }

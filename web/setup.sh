@@ -40,7 +40,7 @@ CARGO_ABOUT=0.9.3
 DEXIE=4.4.7
 # The tool and the crate must have the same version.
 WASM_BINDGEN=$(awk '$0 == "name = \"wasm-bindgen\"" { getline; gsub(/[^0-9.]/, ""); print }' Cargo.lock)
-WASM_OPT=$(sed -n 's/^wasm_opt = "version_\(.*\)"/\1/p' Trunk.toml)
+WASM_OPT=$(sed -n 's/^wasm_opt = "version_\(.*\)"/\1/p' web/modules/Trunk.toml)
 RUST=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
 
 goal=${1:-serve}

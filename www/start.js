@@ -1,4 +1,4 @@
-// Starts the page's program, whose file names Trunk has written into the page. Looks after new versions once
+// Starts the page's program, whose file names are in the page. Looks after new versions once
 // the page is open and idle.
 const meta = (name) => document.querySelector(`meta[name=${name}]`);
 const build = meta("build").content;
@@ -41,10 +41,9 @@ async function follow(response, onBytes = () => {}) {
   }
 }
 
-/// Only a release build knows its size. Without one, the bar shows no fraction.
 function showProgress(bytes) {
   const bar = document.getElementById("loading-progress");
-  if (bar && program.dataset.bytes) Object.assign(bar, { max: program.dataset.bytes, value: bar.value + bytes });
+  if (bar) Object.assign(bar, { max: program.dataset.bytes, value: bar.value + bytes });
 }
 
 let workerProgram;

@@ -1,5 +1,4 @@
-//! Takes a [`Rule`] out of raft-rs for a puzzle, by changing what it sees. Without the feature `planted`, the
-//! compiler removes all of this.
+//! Takes a [`Rule`] out of raft-rs for a puzzle, by changing what it sees.
 
 use raft::StateRole;
 

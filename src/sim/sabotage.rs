@@ -1,6 +1,6 @@
 //! [Planted bugs](crate::planted) of the simulated host. It writes something else to the disk than
 //! the node wants, recovers a wrong state, or reports a write too early. Nothing here has an
-//! effect without the feature `planted`.
+//! effect unless a bug is planted.
 
 use super::World;
 use crate::node::Input;

@@ -59,7 +59,7 @@ fn the_hashes_are_for_the_named_versions() {
     for version in [
         version("web/setup.sh", "\nTRUNK="),
         version("web/setup.sh", "\nCHROME="),
-        version("Trunk.toml", "wasm_opt = \"version_"),
+        version("web/modules/Trunk.toml", "wasm_opt = \"version_"),
         version("Cargo.lock", "name = \"wasm-bindgen\"\nversion = \""),
     ] {
         assert!(

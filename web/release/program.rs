@@ -1,57 +1,53 @@
-//! Gives the page's program and its script one name, which the later steps rely on. From version 0.22 on, Trunk names each
-//! after its own hash.
+//! Gives the page's own wasm module and its script a name with a hash, so that no cache returns those of another build.
 
 use std::fs;
 use std::path::Path;
 
-use anyhow::{Context, Result};
+use anyhow::{Result, ensure};
 
 use crate::number::{PAGE, digest};
 
-/// Renames both after a digest of their content. Also tells the page the size of the wasm module, for its progress bar.
-pub fn name_program(folder: &Path) -> Result<()> {
-    let mut page = fs::read_to_string(folder.join(PAGE))?;
-    let file_after = |attribute: &str| {
-        let name = page
-            .split_once(attribute)
-            .and_then(|(_, rest)| rest.split('"').next());
-        name.map(str::to_owned).context(
-            "index.html names no program. docs/systems.md says which versions of Trunk work",
-        )
-    };
-    let script = file_after("name=\"program\" content=\"")?;
-    let wasm = file_after("data-wasm=\"")?;
-    // `--public-url` may have put any path before them.
-    let [script, wasm] =
-        [&script, &wasm].map(|address| address.rsplit('/').next().unwrap_or(address));
-    let hash = digest([fs::read(folder.join(script))?, fs::read(folder.join(wasm))?].concat());
-    let bytes = fs::metadata(folder.join(wasm))?.len();
-    page = page.replace("data-wasm=", &format!("data-bytes=\"{bytes}\" data-wasm="));
-    for (old, ending) in [(script, ".js"), (wasm, "_bg.wasm")] {
-        let new = format!("app-{}{ending}", &hash[..16]);
-        fs::rename(folder.join(old), folder.join(&new))?;
-        page = page.replace(old, &new);
+pub const NAME: &str = "app";
+
+/// The names of a module's script and of the module itself, as wasm-bindgen chooses them.
+pub fn files(name: &str) -> [String; 2] {
+    [format!("{name}.js"), format!("{name}_bg.wasm")]
+}
+
+/// Adds a digest of `version` to both names, also in `index.html`. Tells the page the module's size too, for its progress bar.
+pub fn rename(build: &Path, version: &[u8]) -> Result<()> {
+    let mut page = fs::read_to_string(build.join(PAGE))?;
+    let hashed = files(&format!("{NAME}-{}", &digest(version)[..16]));
+    for (old, new) in files(NAME).iter().zip(&hashed) {
+        let url = format!("\"./{old}\"");
+        ensure!(page.contains(&url), "{PAGE} lacks {url}");
+        page = page.replace(&url, &format!("\"./{new}\""));
+        fs::rename(build.join(old), build.join(new))?;
     }
-    Ok(fs::write(folder.join(PAGE), page)?)
+    let [_, module] = hashed;
+    let bytes = fs::metadata(build.join(module))?.len();
+    let page = page.replace("data-wasm=", &format!("data-bytes=\"{bytes}\" data-wasm="));
+    // Trunk leaves the link that it has skipped in the page.
+    let lines = page.split_inclusive('\n');
+    let page: String = lines
+        .filter(|line| !line.contains("data-trunk-skip"))
+        .collect();
+    Ok(fs::write(build.join(PAGE), page)?)
 }
 
 #[test]
-fn files_with_two_hashes_get_one_name() -> Result<()> {
-    let folder = tempfile::tempdir()?;
-    let folder = folder.path();
-    let page = |script, wasm| {
-        format!(
-            r#"<meta name="program" content="./app-{script}.js" data-wasm="./app-{wasm}_bg.wasm" />"#
-        )
-    };
-    let hash = &digest("ab")[..16];
-    fs::write(folder.join(PAGE), page("1", "2"))?;
-    fs::write(folder.join("app-1.js"), "a")?;
-    fs::write(folder.join("app-2_bg.wasm"), "b")?;
-    name_program(folder)?;
-    let expected = page(hash, hash).replace("data-wasm", r#"data-bytes="1" data-wasm"#);
-    assert_eq!(fs::read_to_string(folder.join(PAGE))?, expected);
-    assert_eq!(fs::read(folder.join(format!("app-{hash}.js")))?, b"a");
-    assert_eq!(fs::read(folder.join(format!("app-{hash}_bg.wasm")))?, b"b");
+fn the_page_names_the_renamed_files() -> Result<()> {
+    let build = tempfile::tempdir()?;
+    let build = build.path();
+    fs::copy("../../www/index.html", build.join(PAGE))?;
+    fs::write(build.join("app.js"), "a")?;
+    fs::write(build.join("app_bg.wasm"), "bc")?;
+    rename(build, b"abc")?;
+    let name = format!("app-{}", &digest("abc")[..16]);
+    let page = fs::read_to_string(build.join(PAGE))?;
+    let meta = format!(r#"content="./{name}.js" data-bytes="2" data-wasm="./{name}_bg.wasm""#);
+    assert!(page.contains(&meta) && !page.contains("/app.js") && !page.contains("/app_bg"));
+    assert_eq!(fs::read(build.join(format!("{name}.js")))?, b"a");
+    assert_eq!(fs::read(build.join(format!("{name}_bg.wasm")))?, b"bc");
     Ok(())
 }

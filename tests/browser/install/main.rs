@@ -68,10 +68,11 @@ fn builds() -> Result<()> {
     let mut install = cargo(&["install", "--locked", "--path"], scratch);
     install.arg(sources.join("web/program"));
     install_from("package", install, scratch)?;
-    let install = cargo(
+    let mut install = cargo(
         &["install", "--locked", "--git", &url, "tabraft-cli"],
         scratch,
     );
+    install.env("TRUNK_BUILD_CARGO_PROFILE", "dev");
     install_from("repository", install, scratch)
 }
 
@@ -88,16 +89,12 @@ fn repository(sources: &Path, scratch: &Path) -> Result<String> {
     let settings =
         format!("[build]\nbuild-dir = {build:?}\nincremental = {incremental}\n\n[target");
     replace(&copy.join(".cargo/config.toml"), "[target", &settings)?;
-    // Otherwise this would count, and optimizing such a program takes minutes.
-    replace(&copy.join("www/index.html"), " data-wasm-opt=\"z\"", "")?;
-    let link = "rel=\"rust\"";
-    replace(
-        &copy.join("www/index.html"),
-        link,
-        &format!(
-            "{link} data-cargo-profile=\"dev\" data-cargo-features=\"tabraft/planted\" data-wasm-opt=\"0\""
-        ),
-    )?;
+    // Optimizing a module of that profile would take minutes.
+    let module = |name: &str| copy.join(format!("web/modules/{name}.html"));
+    replace(&module("app"), " data-wasm-opt=\"z\"", "")?;
+    for name in ["app", "worker", "simulation"] {
+        replace(&module(name), " />", " data-wasm-opt=\"0\" />")?;
+    }
     for arguments in [
         &["init", "--quiet"][..],
         &["add", "--all"],

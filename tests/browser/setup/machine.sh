@@ -2,8 +2,9 @@
 # Turns the current folder into a machine for main.rs: a user who isn't root, with the tools of a build, but without
 # browsers or a network. PATH has only mocks and harmless programs.
 
-mkdir -p bin served packages web lib/rustlib/wasm32-unknown-unknown
-cp "$WORKSPACE"/{Cargo.toml,Cargo.lock,Trunk.toml} .
+mkdir -p bin served packages web/modules lib/rustlib/wasm32-unknown-unknown
+cp "$WORKSPACE"/{Cargo.toml,Cargo.lock} .
+cp "$WORKSPACE"/web/modules/Trunk.toml web/modules
 cp "$WORKSPACE"/web/{setup.sh,downloads.sha256} web
 for program in awk basename bash cat chmod cp cut dirname env find grep gzip head ln mkdir mv readlink rm sed sha256sum sort tar; do
   ln -s "$(command -v $program)" bin

@@ -36,11 +36,6 @@ use tab::Cluster;
 const PLAIN: &str = "Views are off (view=none). Use window.tabraft in the \
      console.";
 
-const _: () = assert!(
-    cfg!(any(debug_assertions, not(target_arch = "wasm32"))) || !tabraft::planted::IS_ENABLED,
-    "A release of the page must not have the feature `planted`. Build the simulation with a separate command."
-);
-
 fn main() {
     // The browser only reports where a program stopped, not why. www/loading.js tells the user.
     std::panic::set_hook(Box::new(|panic| {
