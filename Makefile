@@ -87,7 +87,7 @@ test: test-native ## Test that tabraft works: native tests, planted bugs, and th
 	$(call stage,main browser tests,$(MAIN_CASES))
 	@echo "== make test passed"
 
-# Also builds the page for development.
+# Also builds the page for development, and the example.
 .PHONY: test-native test-page
 test-native:
 	$(call stage,tools and page,$(MAKE) test-page)
@@ -95,6 +95,7 @@ test-native:
 test-page:
 	$(call compile,test)
 	@trunk build --dist target/page
+	@trunk build --config web/example
 
 # Installing and building a release often keep only one core busy, and browsers often wait. So each of them has other work beside it.
 # Beside browsers, that work may get no processor for minutes, and so must have no time limits.

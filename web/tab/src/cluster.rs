@@ -1,6 +1,5 @@
-//! Opens the cluster that the page's URL names, and offers its handles.
+//! Opens the cluster that the page's URL names, with all the tools of tabraft's own page.
 
-use js_sys::Reflect;
 use wasm_bindgen_futures::spawn_local;
 
 use crate::activities::Activities;
@@ -9,7 +8,6 @@ use crate::data::Data;
 use crate::kinds::room::server::{self, Room};
 use crate::kinds::room::teacher::Teacher;
 use crate::kinds::{self, ClusterKind};
-use crate::leak;
 use crate::load::LoadGenerator;
 use crate::measure::Measure;
 use crate::moving::Moving;
@@ -19,10 +17,10 @@ use crate::reset::Reset;
 use crate::runs::Runs;
 use crate::state::PageState;
 use crate::time::Time;
+use crate::{BasicCluster, leak, workers};
 use model::api::notice::Cause;
 use model::settings::layers::Layers;
-use model::tab::Event;
-use model::{ApiError, Status, Update};
+use model::{ApiError, Status};
 
 /// The page's buttons and `window.tabraft` both call these handles.
 #[derive(Clone, Copy)]
@@ -43,6 +41,7 @@ pub struct Cluster {
 impl Cluster {
     /// Returns at once. Calls wait until the page has joined the cluster.
     pub fn open() -> Self {
+        workers::use_start_script();
         let mut address = address::read_and_watch();
         let (mut settings, notices, repeat) = match Repeat::open(&address) {
             Some((settings, repeat)) => {
@@ -68,32 +67,25 @@ impl Cluster {
         notices
             .into_iter()
             .for_each(|notice| page.notices.add(Cause::BadParameter, &notice));
-        let (data, time) = (leak(Data::new(page)), leak(Time::new(page)));
-        let kind = kinds::create(page, data, time);
+        let BasicCluster {
+            data,
+            kind,
+            time,
+            reset,
+            ..
+        } = BasicCluster::open_kind(page, kinds::create);
         let activities = Activities::new(page, kind.control());
         let load = leak(LoadGenerator::new(page, data, activities));
         let runs = leak(Runs::new(page, time));
-        let reset = leak(Reset::new(page, kind, load));
+        reset.on_begin(|| load.stop());
         let measure = leak(Measure::new(page, data, activities, kind.control()));
         measure.watch();
-        end_when_left(kind);
-        spawn_local(async move {
-            if let Err(error) = page.check_target() {
-                return page.set_ready(Err(error));
-            }
-            if capabilities.reset {
-                reset.join().await;
-            }
-            let result = kind.join().await;
-            if let Err(error) = &result {
-                page.notices.add_error(error);
-            }
-            page.set_ready(result);
-            page.updates.publish(Update::Status);
-            if repeat.is_some() {
+        if repeat.is_some() {
+            spawn_local(async {
+                _ = page.ready().await;
                 lesson_cluster::delete_temporary(&page.name).await;
-            }
-        });
+            });
+        }
         Self {
             page,
             kind,
@@ -145,27 +137,4 @@ impl Cluster {
     pub fn room(&self) -> Option<Room> {
         server::room().map(std::rc::Rc::unwrap_or_clone)
     }
-}
-
-/// Browsers may keep a page that the user has left, in case they come back. WebKit suspends its
-/// workers, but they keep their locks, so no other page could host these nodes. If the page is
-/// shown again, it reloads, because it has missed messages.
-fn end_when_left(kind: &'static dyn ClusterKind) {
-    let is_kept =
-        |event: &_| Reflect::get(event, &"persisted".into()).is_ok_and(|kept| kept.is_truthy());
-    window::on_event("pagehide", move |event| {
-        if let Some(control) = kind.control() {
-            control.peers.tab.send(Event::Leaving);
-        }
-        browser::lock::stop_requests();
-        if is_kept(&event) {
-            kind.end();
-            browser::lock::leave();
-        }
-    });
-    window::on_event("pageshow", move |event| {
-        if is_kept(&event) {
-            window::reload();
-        }
-    });
 }

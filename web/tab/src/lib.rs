@@ -3,12 +3,14 @@
 //! This crate connects state machines to the browser's channels, workers, locks and timers. The
 //! decisions are made in [`tabraft::client`], [`model::tab`] and [`model::cluster::membership`].
 //!
+//! To write a page of your own, start with [`BasicCluster::open`].
+//!
 //! [`Cluster`] has a small handle for each topic. A handle owns its state, and knows only the
 //! handles that it needs. All live as long as the page, so they are `&'static`. Each module uses
 //! only those below it:
 //!
 //! - [`console`]: `window.tabraft`; [`experiments`]: the library of experiments
-//! - [`cluster`]: opens the cluster that the URL names
+//! - [`cluster`]: opens the cluster that the URL names; `basic_cluster`: joins a cluster
 //! - [`reset`] deletes everything; [`runs`] saves and opens runs; [`moving`] copies to and from
 //!   etcd; [`measure`] repeats a fault under writes; [`repeat`] runs the experiment of a link
 //! - [`kinds`]: what differs between tabs, rooms, simulated clusters and etcd
@@ -24,6 +26,7 @@
 //! - [`page`]: the page's address, its files and the data that it keeps
 
 pub mod activities;
+mod basic_cluster;
 pub mod cluster;
 pub mod console;
 pub mod control;
@@ -46,6 +49,7 @@ mod tabs;
 pub mod time;
 mod workers;
 
+pub use self::basic_cluster::BasicCluster;
 pub use self::cluster::Cluster;
 
 /// Keeps a handle for as long as the page lives.

@@ -25,7 +25,6 @@ use wasm_bindgen_futures::spawn_local;
 
 use crate::error::warn_if_failed;
 use crate::kinds::ClusterKind;
-use crate::load::LoadGenerator;
 use crate::page::{address, popup, stored_data, window};
 use crate::state::PageState;
 use browser::channel::Channel;
@@ -71,7 +70,8 @@ enum Message {
 pub struct Reset {
     page: &'static PageState,
     kind: &'static dyn ClusterKind,
-    load: &'static LoadGenerator,
+    /// Stops whatever else in this tab would go on writing.
+    on_begin: OnceCell<Box<dyn Fn()>>,
     /// Announces resets.
     channel: OnceCell<Channel>,
     /// Shared by all pages that may use databases.
@@ -80,19 +80,19 @@ pub struct Reset {
 }
 
 impl Reset {
-    pub(crate) fn new(
-        page: &'static PageState,
-        kind: &'static dyn ClusterKind,
-        load: &'static LoadGenerator,
-    ) -> Self {
+    pub(crate) fn new(page: &'static PageState, kind: &'static dyn ClusterKind) -> Self {
         Self {
             page,
             kind,
-            load,
+            on_begin: OnceCell::new(),
             channel: OnceCell::new(),
             share: Cell::default(),
             stage: RefCell::default(),
         }
+    }
+
+    pub(crate) fn on_begin(&self, stop: impl Fn() + 'static) {
+        self.on_begin.get_or_init(|| Box::new(stop));
     }
 
     /// Listens for resets, and waits while one is in progress.
@@ -171,7 +171,7 @@ impl Reset {
     /// Permanently ends everything in this page that uses a database, then signals that by
     /// releasing the lock.
     fn end_for_reset(&self) {
-        self.load.stop();
+        self.on_begin.get().inspect(|stop| stop());
         self.kind.end();
         idb::close_for_good();
         let closed = ApiError::new(

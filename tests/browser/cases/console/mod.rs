@@ -1,7 +1,8 @@
-//! The calls of `window.tabraft`, and what they do with bad input.
+//! The calls of `window.tabraft`, what they do with bad input, and the example page.
 
 pub mod bad_input;
 pub mod concurrent_calls;
+pub mod example;
 pub mod first_steps;
 pub mod foreign_messages;
 pub mod linearizability;
@@ -9,9 +10,10 @@ pub mod scans;
 pub mod types;
 
 use tabraft_browser_tests::entry;
-use tabraft_browser_tests::runner::{CHROMIUM, Entry};
+use tabraft_browser_tests::runner::{ALL, CHROMIUM, Entry};
 
 pub const CASES: &[Entry] = &[
+    entry!(CHROMIUM of ALL, example::example_page).quick(),
     entry!(CHROMIUM, first_steps::client_only_tab),
     entry!(CHROMIUM, first_steps::relocatable),
     entry!(CHROMIUM, first_steps::enter_keeps_the_condition),

@@ -11,7 +11,7 @@ pub mod facts;
 mod log_guard;
 pub mod room;
 pub mod simulated;
-mod tabs;
+pub(crate) mod tabs;
 
 use futures_util::future::{LocalBoxFuture, ready};
 
@@ -97,7 +97,7 @@ pub(crate) fn create(
     time: &'static Time,
 ) -> &'static dyn ClusterKind {
     match page.settings().engine {
-        Engine::Tabs => leak(tabs::TabCluster::new(page, data, time)),
+        Engine::Tabs => tabs::create(page, data, time),
         Engine::Room => leak(room::RoomCluster::new(page, data, time)),
         Engine::Simulated => leak(simulated::SimulatedCluster::new(page, data, time)),
         Engine::Etcd => leak(etcd::EtcdCluster::new(page, data)),

@@ -1,10 +1,13 @@
 //! Starts a worker, and exchanges messages with it.
 
+use std::cell::Cell;
+
+use futures_util::future::OptionFuture;
 use js_sys::{Object, Promise, Reflect};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{ErrorEvent, MessageEvent, Worker};
+use web_sys::{ErrorEvent, MessageEvent, Worker, WorkerOptions, WorkerType};
 
 use crate::error::{browser_error, warn_if_failed};
 use crate::page::files;
@@ -23,16 +26,38 @@ extern "C" {
     fn new_worker(address: &str) -> Result<Worker, JsValue>;
 }
 
-/// The workers' program, compiled once for all of them.
-fn program() -> JsFuture {
-    worker_program(&files::address("worker_bg.wasm")).into()
+thread_local! {
+    static HAS_START_SCRIPT: Cell<bool> = const { Cell::new(false) };
+}
+
+/// From now on, takes workers and their program from `www/start.js`, which loads them beside the page's own program. On a page without
+/// that script, each worker compiles its program itself.
+pub fn use_start_script() {
+    HAS_START_SCRIPT.set(true);
+}
+
+/// The workers' program, if the page compiles it once for all of them.
+fn program() -> Option<JsFuture> {
+    let compile = || worker_program(&files::address("worker_bg.wasm")).into();
+    HAS_START_SCRIPT.get().then(compile)
 }
 
 /// Starts loading and compiling the workers' program, unless that has already been started.
 pub fn load_program() {
-    let program = program();
-    // If this fails, the workers try it themselves and report the error.
-    spawn_local(async move { drop(program.await) });
+    if let Some(program) = program() {
+        // If this fails, the workers try it themselves and report the error.
+        spawn_local(async move { drop(program.await) });
+    }
+}
+
+fn start_worker() -> Result<Worker, JsValue> {
+    let address = files::address("worker_loader.js");
+    if HAS_START_SCRIPT.get() {
+        return new_worker(&address);
+    }
+    let options = WorkerOptions::new();
+    options.set_type(WorkerType::Module);
+    Worker::new_with_options(&address, &options)
 }
 
 /// Dropping it terminates the worker.
@@ -45,8 +70,7 @@ pub struct Connection {
 impl Connection {
     /// Starts a worker, which sends [`FromWorker::Ready`].
     pub fn spawn() -> Result<Self, ApiError> {
-        let worker = new_worker(&files::address("worker_loader.js"));
-        let worker = worker.map_err(browser_error("No worker could be started"))?;
+        let worker = start_worker().map_err(browser_error("No worker could be started"))?;
         files::explain_errors(
             &worker,
             &["worker_loader.js", "worker.js", "worker_bg.wasm"],
@@ -55,9 +79,9 @@ impl Connection {
         spawn_local(async move {
             let message = Object::new();
             // Otherwise the worker loads the program itself, and reports what is wrong.
-            let set = match program.await {
-                Ok(program) => Reflect::set(&message, &"program".into(), &program),
-                Err(_) => Ok(true),
+            let set = match OptionFuture::from(program).await {
+                Some(Ok(program)) => Reflect::set(&message, &"program".into(), &program),
+                Some(Err(_)) | None => Ok(true),
             };
             warn_if_failed(
                 "give a worker its program",

@@ -3,4 +3,4 @@
 mod connection;
 pub mod reader;
 
-pub use self::connection::{Connection, load_program};
+pub use self::connection::{Connection, load_program, use_start_script};

@@ -49,7 +49,7 @@ pub const CAPABILITIES: Capabilities = Capabilities {
     },
 };
 
-pub struct TabCluster {
+struct TabCluster {
     control: &'static Control,
     data: &'static Data,
 }
@@ -67,6 +67,15 @@ pub fn prepare(settings: &Settings) -> Capabilities {
         workers::load_program();
     }
     CAPABILITIES
+}
+
+pub fn create(
+    page: &'static PageState,
+    data: &'static Data,
+    time: &'static Time,
+) -> &'static dyn ClusterKind {
+    let control = Control::new(page, time, &TabBackend);
+    crate::leak(TabCluster { control, data })
 }
 
 impl ClusterKind for TabCluster {
@@ -92,13 +101,6 @@ impl ClusterKind for TabCluster {
 }
 
 impl TabCluster {
-    pub fn new(page: &'static PageState, data: &'static Data, time: &'static Time) -> Self {
-        Self {
-            control: Control::new(page, time, &TabBackend),
-            data,
-        }
-    }
-
     async fn join_tabs(&self) -> Result<(), ApiError> {
         let (control, peers, page) = (self.control, self.control.peers, self.control.peers.page);
         let former = reload::hosted_before(&page.name);
