@@ -118,15 +118,14 @@ pub fn publish(path: &Path) -> Result<()> {
             &(crate::windows::table(&all.windows) + "\n"),
         )?;
     }
-    // The first table has the date and the machine. Another one only has them if it is from another run.
+    // The first table names the machine. Another one only does so if it is from another run.
     let tables = tables(&all);
     let has_main_table = tables.iter().any(|it| it.mark == "figures");
-    // The manual leaves out the table of other comparisons.
-    for table in tables.into_iter().filter(|it| it.mark != "comparisons") {
+    for table in tables.into_iter().filter(|it| it.is_published()) {
         let text = if has_main_table && table.mark != "figures" {
             table.markdown
         } else {
-            format!("{}\n{}", conditions(&all), table.markdown)
+            format!("{}\n{}", hardware(&all), table.markdown)
         };
         put(&project.join("docs/speed.md"), table.mark, &text)?;
     }
@@ -148,6 +147,19 @@ fn put(page: &Path, mark: &str, figures: &str) -> Result<()> {
         parts.with_context(|| format!("{} has no marks for the {mark}", page.display()))?;
     std::fs::write(page, format!("{before}{begin}\n{figures}\n{end}{after}"))?;
     Ok(())
+}
+
+/// A sentence for the manual that says on which machine the benchmark ran.
+fn hardware(all: &Results) -> String {
+    let machine = &all.machine;
+    let etcd = machine.etcd.as_ref().map(|it| format!(" and etcd {it}"));
+    format!(
+        "These figures are from Linux on {} cores ({}), with {}{}.\n",
+        machine.processors,
+        machine.processor,
+        machine.browser,
+        etcd.unwrap_or_default()
+    )
 }
 
 /// A paragraph that says when and on which machine the benchmark ran.

@@ -2,7 +2,7 @@
 
 use crate::cell::{Who, median, sorted};
 use crate::failover::Downtimes;
-use crate::faults::{Faults, Waits};
+use crate::faults::Faults;
 use crate::results::Results;
 use crate::turns::Turn;
 use crate::{archive, builds, pair, windows};
@@ -11,6 +11,13 @@ pub struct Table {
     /// The name in the comments `<!-- name: begin -->` and `<!-- name: end -->` around this table in `docs/speed.md`.
     pub mark: &'static str,
     pub markdown: String,
+}
+
+impl Table {
+    /// Whether the manual has this table. The others repeat its figures, or are about another build.
+    pub fn is_published(&self) -> bool {
+        !["comparisons", "other-release"].contains(&self.mark)
+    }
 }
 
 /// A row's name, and its other cells if they were measured. The cells are separated by ` | `.
@@ -34,9 +41,7 @@ pub fn tables(all: &Results) -> Vec<Table> {
         against_etcd(all),
         after_idling(all),
         faults(all),
-        failover(all),
         two_nodes(all),
-        both_nodes(all),
         with_archive(all),
         restores(all),
         development_build(all),
@@ -89,9 +94,9 @@ fn ms(value: f64) -> String {
 /// Three cells: the median downtime, the longest downtime, and the number of crashes.
 fn downtimes(of: &Downtimes) -> String {
     format!(
-        "{:.1} ms | {:.1} ms | {}",
-        of.p50_ms,
-        of.longest_ms,
+        "{} | {} | {}",
+        ms(of.p50_ms),
+        ms(of.longest_ms),
         of.all_ms.len()
     )
 }
@@ -127,8 +132,10 @@ fn against_etcd(all: &Results) -> Option<Table> {
             |round| of(&round.ours).zip(of(round.etcd.as_ref()?)),
             unit,
         )
+        // The table of the baseline has tabraft's figure.
+        .and_then(|cells| Some(cells.split_once(" | ")?.1.to_owned()))
     };
-    let header = "Measurement | tabraft | etcd | Ratio (range)";
+    let header = "Measurement | etcd | tabraft divided by etcd (range)";
     let rows = [
         (THROUGHPUT, compare(|it| Some(it.busy.per_second), "/s")),
         (LATENCY, compare(|it| it.lone.p50_ms, " ms")),
@@ -151,57 +158,35 @@ fn after_idling(all: &Results) -> Option<Table> {
 }
 
 fn faults(all: &Results) -> Option<Table> {
-    let cells = |waits: &[f64], second_writer: &[f64]| {
-        let waits = sorted(waits.iter().copied());
-        Some(format!(
-            "{} | {:.0} to {:.0} ms | {} | {}",
-            ms(median(waits.iter().copied())?),
-            waits.first()?,
-            waits.last()?,
-            waits.len(),
-            median(second_writer.iter().copied()).map_or_else(|| "–".to_owned(), ms)
-        ))
-    };
-    let ours = |waits: &Waits| cells(&waits.page_ms, &waits.second_writer_ms);
+    let cells = |waits: &[f64]| Downtimes::of(waits.to_vec()).ok().map(|it| downtimes(&it));
     let Faults {
         crash,
         pause,
         crash_in_tabs,
     } = &all.faults;
-    let header =
-        "The leader's fault | Cluster | Median downtime | Range | Trials | Second writer's median";
+    let header = "The leader's fault | Cluster | Median downtime | Longest | Trials";
     // Each name fills the first two columns.
     let rows = [
-        ("Crash | tabraft with instant failover", ours(crash_in_tabs)),
-        ("Crash | tabraft with election timeouts", ours(crash)),
         (
-            "Crash | tabraft with election timeouts, counted from the start of the first election",
-            cells(&crash.after_campaign_ms, &[]),
-        ),
-        ("Crash (`SIGKILL`) | etcd", cells(&crash.etcd_ms, &[])),
-        ("Pause | tabraft with election timeouts", ours(pause)),
-        (
-            "Pause | tabraft with election timeouts, counted from the start of the first election",
-            cells(&pause.after_campaign_ms, &[]),
-        ),
-        ("Pause (`SIGSTOP`) | etcd", cells(&pause.etcd_ms, &[])),
-    ];
-    table("faults", header, &rows)
-}
-
-fn failover(all: &Results) -> Option<Table> {
-    let header = "How the leader crashes | Median failover time | Longest | Crashes";
-    let rows = [
-        (
-            "Its worker is terminated",
-            all.failover_worker.as_ref().map(downtimes),
+            "Crash | tabraft with instant failover",
+            cells(&crash_in_tabs.page_ms),
         ),
         (
-            "The process of its tab is killed",
+            "Its tab's process is killed | tabraft with instant failover",
             all.failover_renderer.as_ref().map(downtimes),
         ),
+        (
+            "Crash | tabraft with election timeouts",
+            cells(&crash.page_ms),
+        ),
+        ("Crash (`SIGKILL`) | etcd", cells(&crash.etcd_ms)),
+        (
+            "Pause | tabraft with election timeouts",
+            cells(&pause.page_ms),
+        ),
+        ("Pause (`SIGSTOP`) | etcd", cells(&pause.etcd_ms)),
     ];
-    table("failover", header, &rows)
+    table("faults", header, &rows)
 }
 
 fn two_nodes(all: &Results) -> Option<Table> {
@@ -216,15 +201,6 @@ fn two_nodes(all: &Results) -> Option<Table> {
         ("Both", after(|it| it.both_ms)),
     ];
     table("waits", header, &rows)
-}
-
-fn both_nodes(all: &Results) -> Option<Table> {
-    let header = "Measurement | Both nodes crash | Only the leader crashes | Ratio (range)";
-    let rows = [(
-        "Median downtime",
-        ratios(&all.pair, |it| Some((it.both_ms, it.leader_ms)), " ms"),
-    )];
-    table("both", header, &rows)
 }
 
 fn with_archive(all: &Results) -> Option<Table> {
@@ -269,7 +245,7 @@ fn development_build(all: &Results) -> Option<Table> {
     table("builds", header, &rows)
 }
 
-/// Compares this release with the one in `BENCH_BASELINE`. This table is never published, so the manual has no marks for it.
+/// Compares this release with the one in `BENCH_BASELINE`.
 fn other_release(all: &Results) -> Option<Table> {
     let compare = |of: fn(&builds::Turn) -> f64, unit| {
         ratios(
@@ -294,8 +270,14 @@ fn comparisons(all: &Results) -> Option<Table> {
     );
     let lone_ms = median(all.rounds.iter().filter_map(|it| it.ours.lone.p50_ms));
     let three = all.busy(Who::ThreeTabs);
+    let crash = &all.faults.crash;
+    let p50 = |all: &[f64]| median(all.iter().copied());
     let header = "Comparison | A | B | A divided by B";
     let rows = [
+        (
+            "Downtime after a crash with election timeouts, from the first election on (A) and in all (B)",
+            ratio(p50(&crash.after_campaign_ms), p50(&crash.page_ms), " ms"),
+        ),
         (
             "Median failover time after the leader's worker is terminated (A), and median latency of a single write (B)",
             ratio(worker.map(|it| it.p50_ms), lone_ms, " ms"),
@@ -433,56 +415,34 @@ fn costs(all: &Results) -> Option<Table> {
     table("costs", "Measurement | Result", &rows)
 }
 
-/// The table of the README, if the run has all of its figures.
+/// The table of the README, if the run has all of its figures. They are rounded to two digits.
 pub fn headlines(all: &Results) -> Option<String> {
-    let wait = |all: &[f64]| median(all.iter().copied()).map(ms);
+    let rounded = |value: f64, unit: &str| {
+        let decimals = 1 - value.log10().floor() as i32;
+        let step = 10_f64.powi(-decimals);
+        let (value, decimals) = ((value / step).round() * step, decimals.max(0) as usize);
+        Some(format!("{value:.decimals$}{unit}"))
+    };
     let ours = |of: fn(&Turn) -> Option<f64>| {
         median(all.rounds.iter().filter_map(|round| of(&round.ours)))
-    };
-    let etcd = |of: fn(&Turn) -> Option<f64>| {
-        median(
-            all.rounds
-                .iter()
-                .filter_map(|round| of(round.etcd.as_ref()?)),
-        )
     };
     let rows = [
         (
             THROUGHPUT,
-            figure(ours(|it| Some(it.busy.per_second))?),
-            figure(etcd(|it| Some(it.busy.per_second))?),
+            rounded(ours(|it| Some(it.busy.per_second))?, ""),
         ),
         (
             "Latency of a single write",
-            ms(ours(|it| it.lone.p50_ms)?),
-            ms(etcd(|it| it.lone.p50_ms)?),
+            rounded(ours(|it| it.lone.p50_ms)?, " ms"),
         ),
         (
-            "Downtime after the leader crashes, if followers wait for an election timeout",
-            wait(&all.faults.crash.page_ms)?,
-            wait(&all.faults.crash.etcd_ms)?,
+            "Failover after the leader's tab is closed",
+            rounded(windows::closed_tab_ms(&all.windows)?, " ms"),
         ),
         (
-            "Downtime after the leader freezes, if followers wait for an election timeout",
-            wait(&all.faults.pause.page_ms)?,
-            wait(&all.faults.pause.etcd_ms)?,
-        ),
-        (
-            "Downtime after the leader crashes, if the browser reports the crash (the default)",
-            wait(&all.faults.crash_in_tabs.page_ms)?,
-            "not applicable".to_owned(),
-        ),
-        (
-            "Downtime after the leader's window is closed, as in the animation",
-            // Rounded as in the table that `docs/speed.md` has for windows.
-            format!("{:.0} ms", windows::closed_window_ms(&all.windows)?),
-            "not applicable".to_owned(),
+            "Failover if followers wait for an election timeout, as servers do",
+            rounded(median(all.faults.crash.page_ms.iter().copied())?, " ms"),
         ),
     ];
-    let lines = rows.map(|(what, ours, etcd)| format!("| {what} | {ours} | {etcd} |\n"));
-    Some(format!(
-        "| Median for three nodes | tabraft | etcd {} |\n|---|---|---|\n{}",
-        all.machine.etcd.as_deref()?,
-        lines.concat()
-    ))
+    Some(table("figures", "Measurement | Median", &rows)?.markdown)
 }

@@ -16,9 +16,6 @@ use crate::stage::play_for;
 
 const SAMPLE: Duration = Duration::from_secs(5);
 
-/// The name of the row that the README quotes.
-const THREE_WINDOWS: &str = "3 windows";
-
 /// Whether the first tab has done what it does by itself. A baseline that can't store itself on request does so unasked.
 const IS_SETTLED: &str = "!document.querySelector('meta[name=build]').content
     || performance.getEntriesByType('resource').some(({ name }) => name.includes('/version.js'))
@@ -79,7 +76,7 @@ enum Place {
 }
 
 pub async fn measure(options: &Options, progress: &Progress) -> Result<Vec<Row>> {
-    let mut plans = vec![(THREE_WINDOWS.to_owned(), dist(), 3, Place::Windows)];
+    let mut plans = vec![("3 windows".to_owned(), dist(), 3, Place::Windows)];
     for &nodes in if options.quick { &[3][..] } else { &[3, 9] } {
         plans.push((format!("{nodes} tabs"), dist(), nodes, Place::Tabs));
         let baseline = std::env::var_os("BENCH_BASELINE").map(PathBuf::from);
@@ -171,8 +168,8 @@ async fn cost_ms(case: &Case, front: &Tab, keeps_writing: bool) -> Result<f64> {
 }
 
 /// The median failover time after the leader's window is closed.
-pub fn closed_window_ms(rows: &[Row]) -> Option<f64> {
-    let row = rows.iter().find(|row| row.name == THREE_WINDOWS)?;
+pub fn closed_tab_ms(rows: &[Row]) -> Option<f64> {
+    let row = rows.iter().find(|row| row.name == "3 tabs")?;
     median(row.turns.iter().map(|turn| turn.failover_ms))
 }
 

@@ -151,13 +151,12 @@ pub async fn pictures_with_marks(case: &Case) -> Result<()> {
     .await
 }
 
-/// The first visit, the first write, and a failover.
+/// The first write, and a failover.
 pub async fn pictures_of_the_tour(case: &Case) -> Result<()> {
     let tab = case.open_at(&case.server.page("")).await?;
     tab.on_screen(Screen::new(1280, 800, false)).await?;
     let leader = tab.healthy(3).await?;
     tab.shows_agreement(3).await?;
-    tab.screenshot(&path("first-visit")).await?;
 
     tab.press("put").await?;
     tab.shows_write().await?;
