@@ -13,6 +13,7 @@ export PATH := $(SHARE)/bin:$(CARGO_HOME)/bin:$(PATH)
 
 PORT ?= 8080
 WASM := --target wasm32-unknown-unknown
+MODULES := -p ui -p worker -p simulation --bins
 # The tests of these crates need a browser.
 WEB := browser storage worker tab ui
 
@@ -36,10 +37,13 @@ both = { $(1); } >&2 | nice -n $(or $(3),19) $(2)
 # so the other builds wasm-bindgen, if that is necessary. Errors in the code are left to Trunk, so that they appear once.
 define compile
 	@web/setup.sh $(1) --no-wasm-bindgen
-	@$(call both,cargo build $(WASM) -p ui -p worker -p simulation --bins 2>&1 | grep --line-buffered Compiling || true,web/setup.sh serve)
+	@$(call both,cargo build $(WASM) $(MODULES) 2>&1 | grep --line-buffered Compiling || true,web/setup.sh serve)
 endef
 
-# Packages that build.
+# Trunk's hook compiles these too. But it can't start while another Cargo command makes a development build.
+RELEASE_MODULES := cargo build --quiet --release $(WASM) $(MODULES)
+
+# Packages what `make build` has built.
 TOOL := cargo run --quiet --bin tabraft-release --
 BUILT_TOOL := "$(or $(CARGO_TARGET_DIR),target)/debug/tabraft-release"
 
@@ -106,7 +110,7 @@ test-ci: ## Test what each change must pass: also lints, and the quick cases of 
 	@# Otherwise the program's build script would read the old page while Trunk replaces it.
 	@rm -rf dist target/browser-failures.txt
 	$(call stage,release build and unit tests in Chromium; meanwhile native tests, \
-	  $(call both,trunk build --release && $(MAKE) test-wasm,$(MAKE) START=$(START) test-native test-programs,2))
+	  $(call both,$(RELEASE_MODULES) && trunk build --release && $(MAKE) test-wasm,$(MAKE) START=$(START) test-native test-programs,2))
 	$(call stage,the other lints,$(MAKE) lint-rest)
 	$(call stage,main browser tests,$(MAIN_CASES))
 	$(call stage,browser tests of the release,$(RELEASE_CASES) --quick $(OR_REASONS))
