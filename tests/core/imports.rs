@@ -20,7 +20,8 @@ const UI_LAYERS: [&str; 8] = [
 ];
 
 /// The folders of `web/model` that only group modules.
-const MODEL_GROUPS: [&str; 7] = [
+const MODEL_GROUPS: [&str; 8] = [
+    "account",
     "api",
     "cluster",
     "experiments",

@@ -67,7 +67,7 @@
 //                A row may have `figures` for scripts
 //   after(lab)   restores what the experiment changed, however it ended
 
-import { hasTabs, isSimulated } from "./changes.js";
+import { activity, hasTabs, isSimulated } from "./changes.js";
 import { damageOf, findDamaged } from "./damage.js";
 import { creator, harms } from "./own.js";
 import { hasExpired, runningMs } from "./running_time.js";
@@ -412,10 +412,9 @@ export const restore = async (lab) => {
 
 /** As `restore`, after making all disks work again. A node that doesn't run gets a working one when it starts. */
 export const restoreWithDisks = async (lab) => {
-  for (const { id, state } of (await lab.status()).nodes) {
-    if (state === "paused") await lab.refusal(tabraft.resume(id));
-    if (["running", "paused"].includes(state)) await lab.refusal(tabraft.disk(id, {}));
-  }
+  const { paused, disks } = await activity().faults();
+  for (const id of paused) await lab.refusal(tabraft.resume(id));
+  for (const [id] of disks) await lab.refusal(tabraft.disk(id, {}));
   await restore(lab);
 };
 
@@ -453,8 +452,7 @@ const inTheWay = async (experiment, status) => {
   }
   const damaged = await findDamaged(members, { readsUnknown: true });
   if (damaged) return { words: `${damageOf(damaged)} Replace it first.`, help: "move", isFinal: true };
-  const isUsed = ({ from, to }) => [from, to].every((id) => nodeOf(status, id)?.member);
-  if ((await tabraft.links()).some(isUsed)) return { words: "Some links are faulty.", help: "heal" };
+  if ((await activity().faults()).links.length) return { words: "Some links are faulty.", help: "heal" };
   const learner = members.find(({ role }) => role === "learner");
   if (learner) {
     return { words: `Node ${learner.id} has no vote. Click it, then press “Promote it to a voter”.`, help: "move" };

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use model::{ApiError, CallOptions, NodeStatus, State, Status};
+use model::{ApiError, CallOptions, ClusterAction, NodeStatus, State, Status};
 use tab::BasicCluster;
 use tab::data::Data;
 
@@ -45,12 +45,12 @@ fn Nodes(cluster: BasicCluster) -> impl IntoView {
         let node = move || status.read().node(id).cloned();
         let is_running = move || node().is_some_and(|node| node.is_hosted());
         let toggle = move |_| {
-            let (nodes, is_running) = (cluster.get_value().nodes(), is_running());
+            let action = match is_running() {
+                true => ClusterAction::Crash(id),
+                false => ClusterAction::Restart(id),
+            };
             report(line, async move {
-                match is_running {
-                    true => nodes?.crash(id).await?,
-                    false => nodes?.restart(id).await?,
-                }
+                cluster.get_value().act(action).await?;
                 Ok(String::new())
             });
         };

@@ -5,6 +5,7 @@
 //! of the console API (camelCase in JavaScript). Times are Unix milliseconds.
 //!
 //! - [`api`]: statuses, results and errors
+//! - [`account`]: what was done to a cluster, and what that cost
 //! - [`cluster`]: which nodes run, and the state machines for membership and automatic restarts
 //! - [`settings`]: URL parameters, the settings that can change, and the activities that change them for a while
 //! - [`protocol`]: the channels, locks and messages of tabs and workers
@@ -19,6 +20,7 @@
 //!
 //! `tests/core/imports.rs` checks that the modules in these folders don't import each other in a circle.
 
+pub mod account;
 pub mod api;
 pub mod archive;
 pub mod cluster;
@@ -32,6 +34,8 @@ pub mod settings;
 pub mod tab;
 pub mod worker;
 
+pub use self::account::action::{Actor, ClusterAction};
+pub use self::account::faults::Faults;
 pub use self::api::calls::{CallOptions, Consistency, Written};
 pub use self::api::code::Code;
 pub use self::api::error::ApiError;

@@ -5,7 +5,6 @@ use std::rc::Rc;
 use js_sys::Reflect;
 use wasm_bindgen_futures::spawn_local;
 
-use crate::control::nodes::Nodes;
 use crate::data::Data;
 use crate::kinds::{ClusterKind, tabs};
 use crate::leak;
@@ -17,7 +16,7 @@ use model::api::status::NODES_MAX;
 use model::settings::layers::Layers;
 use model::settings::{Settings, cluster_name};
 use model::tab::Event;
-use model::{ApiError, Status, Update};
+use model::{Actor, ApiError, ClusterAction, Status, Update};
 
 /// A cluster without the tools of tabraft's own page, which [`Cluster`](crate::Cluster) adds. `web/example` is a small page that
 /// needs nothing else.
@@ -99,13 +98,16 @@ impl BasicCluster {
         }));
     }
 
-    /// Crashes, stops and starts the nodes, whichever tab runs them.
+    /// Causes a fault or repairs one, whichever tab runs the node. For example, it crashes or restarts a node.
     ///
     /// # Errors
-    /// `UNSUPPORTED` if this kind of cluster doesn't allow that. A cluster of [`Self::open`] does.
-    pub fn nodes(self) -> Result<&'static Nodes, ApiError> {
-        let nodes = self.kind.control().map(|control| control.nodes);
-        nodes.ok_or_else(|| self.page.unsupported("This"))
+    /// Those of the console's call for the same action, such as `NOT_RUNNING`.
+    pub async fn act(self, action: ClusterAction) -> Result<(), ApiError> {
+        let control = self
+            .kind
+            .control()
+            .ok_or_else(|| self.page.unsupported("This"))?;
+        control.act(Actor::Visitor, action).await.map(drop)
     }
 }
 

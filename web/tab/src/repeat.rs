@@ -9,23 +9,22 @@ use std::rc::Rc;
 
 use futures_channel::mpsc;
 use futures_util::StreamExt;
-use futures_util::future::{AbortHandle, abortable, join_all};
+use futures_util::future::{AbortHandle, abortable};
 use serde::{Deserialize, Serialize};
 
 use crate::control::Control;
+use crate::control::act::Answer;
 use crate::control::timer::Timer;
 use crate::error::{browser_error, warn_if_failed};
 use crate::page::{json, lesson_cluster, lost_cluster, stored_settings, window};
 use browser::clock::ticking_ms;
 use model::api::notice::Cause;
-use model::cluster::membership::Goal;
 use model::experiments::repeat::cast::Cast;
 use model::experiments::repeat::{Action, Plan, Progress, Step, Verb};
-use model::experiments::write_rate::WriteRate;
 use model::protocol::storage_keys::session;
 use model::settings::Settings;
 use model::settings::address::{Address, REPEAT};
-use model::{ApiError, Change, Code, FaultyLink, NodeStatus, Place, State, Stored, label};
+use model::{Actor, ApiError, Change, ClusterAction, Code, NodeStatus, State, label};
 
 /// How often a run looks at its clock, in milliseconds.
 const TICK_MS: f64 = 25.0;
@@ -164,7 +163,9 @@ impl Repeat {
             Err(_) => Progress::Stopped,
         };
         let page = control.peers.page;
-        if let Err(error) = control.counter.switch(false).await
+        if let Err(error) = control
+            .act(Actor::Link, ClusterAction::KeepWriting(None))
+            .await
             && !page.is_closed()
         {
             let text = format!(
@@ -225,7 +226,9 @@ impl Repeat {
         self.visit.borrow_mut().fixed = fixed.clone();
         let mut run = Run::new(control)?;
         run.tick().await?;
-        let repaired = run.repair().await;
+        let repaired = control
+            .act_all(Actor::Link, &control.faults().repairs())
+            .await;
         let status = control.status();
         let members = status.ids(|node| node.member);
         let damages = |step: &Step| {
@@ -250,10 +253,14 @@ impl Repeat {
         repaired?;
         let change = page.layers().own().less(&Change::to(&plan.settings));
         if !change.is_empty() {
-            control.settings.configure(change).await?;
+            control
+                .act(Actor::Link, ClusterAction::Configure(change))
+                .await?;
         }
         run.wait_for(Run::check_health).await?;
-        run.set_writes(plan.writes).await?;
+        control
+            .act(Actor::Link, ClusterAction::KeepWriting(plan.writes))
+            .await?;
         run.last_step_ms = ticking_ms();
         Ok((run, plan))
     }
@@ -346,78 +353,14 @@ impl Run {
     }
 
     async fn perform(&mut self, action: &Action, mut ids: Vec<u64>) -> Result<(), ApiError> {
-        let control = self.control;
-        match action {
-            Action::Writes(rate) => self.set_writes(*rate).await?,
-            Action::Configure(change) if change.is_empty() => {}
-            Action::Configure(change) => control.settings.configure(change.clone()).await?,
-            Action::Nodes(verb, _) => {
-                let results = join_all(ids.iter().map(|id| self.act(*verb, *id))).await;
-                results.into_iter().collect::<Result<(), _>>()?;
-            }
-            Action::Disk(_, fault) => control.disks.set_fault(ids[0], *fault).await?,
-            &Action::Links(ref ways, fault) => {
-                let members = control.status().ids(|node| node.member);
-                let directions = ways.directions(&ids, &members).into_iter();
-                let links = directions.map(|(from, to)| FaultyLink { from, to, fault });
-                control.links.set(links.collect()).await?;
-            }
-            Action::HealAll => control.links.heal().await?,
-            Action::AddLearner => {
-                let goal = Goal::Add {
-                    id: None,
-                    learner: true,
-                };
-                ids.push(control.members.change(goal).await?);
-            }
+        let members = self.control.status().ids(|node| node.member);
+        let actions = action.with_ids(&ids, &members);
+        let answers = self.control.act_all(Actor::Link, &actions).await?;
+        if *action == Action::AddLearner {
+            ids.extend(answers.iter().filter_map(Answer::node));
         }
         self.cast.push(ids);
         Ok(())
-    }
-
-    async fn act(&self, verb: Verb, id: u64) -> Result<(), ApiError> {
-        let Control {
-            nodes,
-            members,
-            disks,
-            ..
-        } = self.control;
-        let goal = match verb {
-            Verb::Crash => return nodes.crash(id).await,
-            Verb::ShutDown => return nodes.stop_for_good(id).await,
-            // It succeeds even if the node finds its disk damaged. That is a result, which the list shows.
-            Verb::Restart => return nodes.restart_each(&[id]).await,
-            Verb::Pause => return nodes.pause(id, None).await,
-            Verb::Resume => return nodes.resume(id).await,
-            Verb::Wipe => return members.crash_and_wipe(id).await,
-            Verb::DamageWal => return disks.corrupt(id, Stored::Wal, Place::Last).await,
-            Verb::DamageSnapshot => return disks.corrupt(id, Stored::Snapshot, Place::Last).await,
-            Verb::Lead => Goal::TransferLeader(id),
-            Verb::Promote => Goal::Promote(id),
-            Verb::Remove => Goal::Remove(id),
-            Verb::Replace => Goal::Replace(id),
-        };
-        members.change(goal).await.map(drop)
-    }
-
-    async fn set_writes(&self, rate: Option<WriteRate>) -> Result<(), ApiError> {
-        let counter = self.control.counter;
-        if let Some(rate) = rate {
-            counter.set_rate(rate);
-        }
-        counter.switch(rate.is_some()).await
-    }
-
-    async fn repair(&self) -> Result<(), ApiError> {
-        let control = self.control;
-        if !control.peers.links.borrow().faults().is_empty() {
-            control.links.heal().await?;
-        }
-        for id in control.status().ids(|node| node.state == State::Paused) {
-            control.nodes.resume(id).await?;
-        }
-        control.disks.repair_all().await?;
-        control.nodes.start_all().await
     }
 
     fn check_health(&self) -> Result<(), String> {

@@ -174,7 +174,7 @@ fn none_is_called_lost_or_safe_while_writes_wait() {
 #[test]
 fn a_short_wait_shows_but_does_not_replace_a_long_one() {
     let mut ledger = Ledger::default();
-    ledger.switch(true);
+    ledger.switch(Some(WriteRate::Slow));
     let mut write = |second: u32, ms: u32, reason| {
         for tick in second..=second + ms / 1_000 {
             ledger.tick("A", f64::from(tick) * TICK_MS, reason);

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use model::experiments::ledger::{Ledger, Outcome, TICK_MS};
+use model::experiments::write_rate::WriteRate;
 use view_model::counter::{Doubt, Verdict};
 
 struct Entry {
@@ -140,7 +141,7 @@ impl Run {
                     now_ms: self.now_ms,
                     ..Self::default()
                 };
-                self.change(|ledger| ledger.switch(true));
+                self.change(|ledger| ledger.switch(Some(WriteRate::Slow)));
             }
             9 if self.known.stored_count().is_some() => {
                 self.log.push(Entry {
@@ -168,7 +169,7 @@ fn the_verdict_is_never_false() {
             },
             fastrand::Rng::with_seed(seed),
         );
-        run.change(|ledger| ledger.switch(true));
+        run.change(|ledger| ledger.switch(Some(WriteRate::Slow)));
         for _ in 0..40 {
             run.step(&mut random);
             kinds.insert(format!("{:?}", run.check()).replace(char::is_numeric, ""));

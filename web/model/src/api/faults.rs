@@ -97,6 +97,19 @@ impl FaultyLink {
             .collect()
     }
 
+    /// The cuts between all `nodes` of different groups. A node in no group is cut off from all others.
+    pub fn partition(groups: &[Vec<u64>], nodes: &[u64]) -> Vec<Self> {
+        let group = |id| groups.iter().position(|group| group.contains(&id));
+        let directions = nodes
+            .iter()
+            .flat_map(|&from| nodes.iter().map(move |&to| (from, to)));
+        let fault = LinkFault::CUT;
+        directions
+            .filter(|&(from, to)| from != to && (group(from).is_none() || group(from) != group(to)))
+            .map(|(from, to)| Self { from, to, fault })
+            .collect()
+    }
+
     /// The links that the simulator's strikes have cut, or let flap, in virtual time. A strike may also cut a node off from
     /// itself, which has no effect.
     pub fn of_network(network: &Network) -> Vec<Self> {
@@ -260,7 +273,7 @@ pub enum Stored {
     Snapshot,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Place {
     Last,
     Middle,

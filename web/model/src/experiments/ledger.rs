@@ -15,6 +15,7 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
+use crate::experiments::write_rate::WriteRate;
 use crate::protocol::names::TabId;
 
 pub const TICK_MS: f64 = 1_000.0;
@@ -34,6 +35,7 @@ pub struct Ledger {
     /// Counts the changes, because their announcements can overtake each other.
     pub revision: u64,
     pub is_on: bool,
+    pub rate: WriteRate,
     /// How many writes were acknowledged, and how many of those were missing later.
     pub saved: u64,
     pub lost: u64,
@@ -163,12 +165,16 @@ impl Ledger {
         };
     }
 
-    pub fn switch(&mut self, is_on: bool) {
-        if is_on && !self.is_on {
-            self.periods.clear();
-            self.waits.clear();
+    /// Switches it on at this rate, or off.
+    pub fn switch(&mut self, rate: Option<WriteRate>) {
+        self.rate = rate.unwrap_or(self.rate);
+        if self.is_on != rate.is_some() {
+            if !self.is_on {
+                self.periods.clear();
+                self.waits.clear();
+            }
+            (self.is_on, self.is_pending, self.tick_ms) = (rate.is_some(), false, 0.0);
         }
-        (self.is_on, self.is_pending, self.tick_ms) = (is_on, false, 0.0);
     }
 
     /// Whether it is this tab's job to write.
@@ -331,7 +337,7 @@ mod tests {
                 now_ms: 1e6,
                 ..Self::default()
             };
-            run.ledger.switch(true);
+            run.ledger.switch(Some(WriteRate::Slow));
             (0..seconds).for_each(|_| run.second());
             run
         }
@@ -434,7 +440,7 @@ mod tests {
     #[test]
     fn one_tab_takes_over_at_once_from_a_writer_that_has_ended() {
         let mut ledger = Ledger::default();
-        ledger.switch(true);
+        ledger.switch(Some(WriteRate::Slow));
         ledger.tick("A", 5_000.0, Outcome::NoAnswer);
         ledger.take_over("D", "C");
         ledger.take_over("A", "B");

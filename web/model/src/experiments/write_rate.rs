@@ -1,11 +1,13 @@
 //! How often *Keep writing* writes.
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WriteRate {
     /// Only the counter writes, once a second.
     #[default]
     Slow,
-    /// The tab that has chosen this rate also writes a key of its own, so that a short failover shows.
+    /// The counter's tab also writes another key, so that a short failover shows.
     Fast,
 }
 

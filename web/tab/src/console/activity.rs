@@ -10,6 +10,7 @@ use super::Api;
 use super::arguments::Arguments;
 use super::results::{done, number, plain};
 use crate::activities::Guard;
+use model::Actor;
 use model::settings::activity::Kind;
 use model::{ApiError, Change};
 use storage::ledger::{self, Experiment};
@@ -77,9 +78,13 @@ pub fn install(api: &Api) {
     api.add_for_nodes("keepWriting", |me, args| async move {
         let (was_on, is_on) = (me.counter.is_on(), args.0.get(0).is_truthy());
         if was_on != is_on {
-            me.counter.switch(is_on).await?;
+            me.act(Actor::Script, me.counter.switching(is_on)).await?;
         }
         Ok(was_on.into())
+    });
+    api.add_for_nodes("faults", |me, _| async move {
+        me.peers.refresh().await?;
+        plain(&me.faults())
     });
     api.add_for_nodes("unpin", |me, _| async move {
         me.windows.unpin();

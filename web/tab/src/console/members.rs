@@ -6,10 +6,10 @@ use wasm_bindgen::JsValue;
 use super::Api;
 use super::arguments::{Arguments, TIMED};
 use super::results::{file, number, object};
+use crate::control::act::Answer;
 use crate::control::{Control, snapshots};
-use model::ApiError;
 use model::api::status::NODES_MAX;
-use model::cluster::membership::Goal;
+use model::{Actor, ApiError, ClusterAction};
 
 const ADD: &[&str] = &["learner", "timeoutMs"];
 const EXPORT: &[&str] = &["node", "timeoutMs"];
@@ -26,23 +26,33 @@ pub fn install(api: &Api) {
         args.check_names(options, ADD)?;
         let learner = args.flag(options, "learner")?.unwrap_or(false);
         let timeout_ms = args.timeout_ms(options, me.members.default_timeout_ms())?;
+        let add = ClusterAction::Add { id, learner };
         Ok(number(
-            me.members
-                .change_within(Goal::Add { id, learner }, timeout_ms)
-                .await?,
+            me.act_within(Actor::Script, add, Some(timeout_ms))
+                .await?
+                .number()?,
         ))
     });
-    api.add_for_nodes("promote", |me, args| change(me, args, Goal::Promote));
-    api.add_for_nodes("removeNode", |me, args| change(me, args, Goal::Remove));
-    api.add_for_nodes("replace", |me, args| change(me, args, Goal::Replace));
+    api.add_for_nodes("promote", |me, args| {
+        change(me, args, ClusterAction::Promote)
+    });
+    api.add_for_nodes("removeNode", |me, args| {
+        change(me, args, ClusterAction::Remove)
+    });
+    api.add_for_nodes("replace", |me, args| {
+        change(me, args, ClusterAction::Replace)
+    });
     api.add_for_nodes("transferLeader", |me, args| {
-        change(me, args, Goal::TransferLeader)
+        change(me, args, ClusterAction::TransferLeader)
     });
     api.add_for_nodes("snapshot", |me, args| async move {
         args.check_names(1, TIMED)?;
         let id = args.node(0, "id")?;
         let timeout_ms = args.timeout_ms(1, snapshots::TIMEOUT_MS)?;
-        let index = me.snapshots.take(id, timeout_ms).await?;
+        let index = me
+            .act_within(Actor::Script, ClusterAction::Snapshot(id), Some(timeout_ms))
+            .await?
+            .number()?;
         object(&[("index", number(index))])
     });
     api.add_for_nodes("exportSnapshot", |me, args| async move {
@@ -52,7 +62,12 @@ pub fn install(api: &Api) {
         file(me.snapshots.export(node, timeout_ms).await?.file)
     });
     api.add_for_nodes("continueWithRest", |me, _| async move {
-        let continued = me.continue_with_rest().await?;
+        let Answer::Continued(continued) = me
+            .act(Actor::Script, ClusterAction::ContinueWithRest)
+            .await?
+        else {
+            return Err(ApiError::wrong_answer());
+        };
         let from = continued.from;
         let nodes: Array = continued.nodes.iter().map(|it| number(*it)).collect();
         object(&[
@@ -84,14 +99,20 @@ pub fn install(api: &Api) {
 }
 
 /// A call with an id and a timeout. Only a replacement has a result: the new node.
-async fn change(control: &Control, args: Arguments, goal: fn(u64) -> Goal) -> super::Outcome {
-    let goal = goal(args.node(0, "id")?);
+async fn change(
+    control: &'static Control,
+    args: Arguments,
+    action: fn(u64) -> ClusterAction,
+) -> super::Outcome {
+    let action = action(args.node(0, "id")?);
     args.check_names(1, TIMED)?;
     let timeout_ms = args.timeout_ms(1, control.members.default_timeout_ms())?;
-    let node = control.members.change_within(goal, timeout_ms).await?;
-    Ok(if let Goal::Replace(_) = goal {
-        number(node)
-    } else {
-        JsValue::UNDEFINED
-    })
+    let has_result = matches!(action, ClusterAction::Replace(_));
+    let answer = control
+        .act_within(Actor::Script, action, Some(timeout_ms))
+        .await?;
+    Ok(answer
+        .node()
+        .filter(|_| has_result)
+        .map_or(JsValue::UNDEFINED, number))
 }

@@ -30,7 +30,7 @@ use self::arguments::Arguments;
 use super::cluster::Cluster;
 use super::control::Control;
 use crate::error::warn_if_failed;
-use model::ApiError;
+use model::{Actor, ApiError, ClusterAction};
 
 type Outcome = Result<JsValue, ApiError>;
 
@@ -66,6 +66,18 @@ impl Api {
             None => Box::pin(ready(Err(page.unsupported(name)))),
         });
         self.insert(name, call);
+    }
+
+    /// Adds a call that carries out the action which `read` makes of its arguments, and returns nothing.
+    fn add_action(
+        &self,
+        name: &'static str,
+        read: fn(&Arguments) -> Result<ClusterAction, ApiError>,
+    ) {
+        self.add_for_nodes(name, move |me, args| async move {
+            me.act(Actor::Script, read(&args)?).await?;
+            Ok(JsValue::UNDEFINED)
+        });
     }
 
     fn insert(&self, name: &'static str, call: Call) {

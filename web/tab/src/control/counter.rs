@@ -26,7 +26,7 @@ use model::experiments::write_rate::WriteRate;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::TabId;
 use model::tab::Finding;
-use model::{ApiError, CallOptions, Update};
+use model::{ApiError, CallOptions, ClusterAction, Update};
 use storage::registry::RegistryError;
 
 pub struct Counter {
@@ -38,8 +38,6 @@ pub struct Counter {
     timer: RefCell<Option<Timer>>,
     is_ticking: Cell<bool>,
     is_writing: Cell<bool>,
-    /// It belongs to this tab, and isn't stored.
-    rate: Cell<WriteRate>,
     fast_writer: FastWriter,
 }
 
@@ -53,7 +51,6 @@ impl Counter {
             timer: RefCell::default(),
             is_ticking: Cell::default(),
             is_writing: Cell::default(),
-            rate: Cell::default(),
             fast_writer: FastWriter::default(),
         }
     }
@@ -99,27 +96,31 @@ impl Counter {
         self.ledger.borrow().is_on
     }
 
+    /// The rate while it is on, and otherwise the one that it had last.
+    pub fn rate(&self) -> WriteRate {
+        self.ledger.borrow().rate
+    }
+
+    /// The action that switches it on at that rate, or off.
+    pub fn switching(&self, is_on: bool) -> ClusterAction {
+        ClusterAction::KeepWriting(is_on.then(|| self.rate()))
+    }
+
     /// Switches it on or off for all tabs.
-    pub async fn switch(&'static self, is_on: bool) -> Result<(), ApiError> {
-        self.change(&|ledger| ledger.switch(is_on)).await?;
+    pub(super) async fn switch(&'static self, rate: Option<WriteRate>) -> Result<(), ApiError> {
+        self.change(&|ledger| ledger.switch(rate)).await?;
         spawn_local(self.tick());
         Ok(())
     }
 
-    pub fn rate(&self) -> WriteRate {
-        self.rate.get()
-    }
-
-    /// Sets the rate at which this tab writes while *Keep writing* is on.
-    pub fn set_rate(&'static self, rate: WriteRate) {
-        self.rate.set(rate);
-        self.follow_rate();
-        self.peers.page.updates.publish(Update::Ledger);
-    }
-
+    /// The tab that writes the counter also makes the faster writes, so they go on when another tab takes over.
     fn follow_rate(&'static self) {
+        let is_writer = self
+            .peers
+            .connection()
+            .is_some_and(|it| it.tabs.tab == *self.ledger.borrow().writer());
         match self.data.get() {
-            Some(data) if self.is_on() && self.rate() == WriteRate::Fast => {
+            Some(data) if is_writer && self.is_on() && self.rate() == WriteRate::Fast => {
                 // A held write would count as the cluster's downtime.
                 let started = self
                     .fast_writer

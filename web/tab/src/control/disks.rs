@@ -99,7 +99,7 @@ impl Disks {
     }
 
     /// Sets the faults of a running node's disk. `DiskFault::default()` makes it work again.
-    pub async fn set_fault(self, id: u64, fault: DiskFault) -> Result<(), ApiError> {
+    pub(super) async fn set_fault(self, id: u64, fault: DiskFault) -> Result<(), ApiError> {
         let command = NodeCommand::Disk(fault);
         let at_ms = match self.nodes.command(id, command, CALL_TIMEOUT_MS).await? {
             CommandResult::DoneAt(at_ms) => at_ms,
@@ -118,22 +118,13 @@ impl Disks {
         Ok(())
     }
 
-    /// Removes the injected faults of all disks.
-    pub async fn repair_all(self) -> Result<(), ApiError> {
-        let status = self.peers.state().status("", &[]);
-        for id in status.ids(|node| node.is_hosted() && node.disk_fault.kind().is_some()) {
-            self.set_fault(id, DiskFault::default()).await?;
-        }
-        Ok(())
-    }
-
     /// Whether a node's disk is in this browser, so that it can be damaged.
     pub fn is_local(self, id: u64) -> bool {
         self.peers.backend.has_disk(id)
     }
 
     /// Flips one bit in a node's stored data. Fails with `NOTHING_STORED` if there is none.
-    pub async fn corrupt(self, id: u64, what: Stored, at: Place) -> Result<(), ApiError> {
+    pub(super) async fn corrupt(self, id: u64, what: Stored, at: Place) -> Result<(), ApiError> {
         let peers = self.peers;
         peers
             .page

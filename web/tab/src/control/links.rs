@@ -20,29 +20,18 @@ pub struct Links {
 
 impl Links {
     /// Cuts all links between nodes of different groups. Nodes in no group are cut off from all.
-    pub async fn partition(self, groups: Vec<Vec<u64>>) -> Result<(), ApiError> {
+    pub(super) async fn partition(self, groups: &[Vec<u64>]) -> Result<(), ApiError> {
         self.peers.connected().await?;
         for id in groups.iter().flatten() {
             self.peers.state().check_listed(*id)?;
         }
-        let (nodes, fault) = (self.peers.state().listed(), LinkFault::CUT);
-        let group = |id: &u64| groups.iter().position(|group| group.contains(id));
-        let mut links = Vec::new();
-        for &from in &nodes {
-            let is_apart =
-                |to: &&u64| **to != from && (group(&from).is_none() || group(&from) != group(to));
-            links.extend(
-                nodes
-                    .iter()
-                    .filter(is_apart)
-                    .map(|&to| FaultyLink { from, to, fault }),
-            );
-        }
-        self.change(links, true).await
+        let nodes = Vec::from_iter(self.peers.state().listed());
+        self.change(FaultyLink::partition(groups, &nodes), true)
+            .await
     }
 
     /// Lets all links of a node flap, in both directions. That replaces their other faults.
-    pub async fn flap(self, id: u64, flapping: Flapping) -> Result<(), ApiError> {
+    pub(super) async fn flap(self, id: u64, flapping: Flapping) -> Result<(), ApiError> {
         self.peers.connected().await?;
         self.peers.state().check_listed(id)?;
         let nodes = Vec::from_iter(self.peers.state().listed());
@@ -50,13 +39,13 @@ impl Links {
         self.change(links, false).await
     }
 
-    pub async fn heal(self) -> Result<(), ApiError> {
+    pub(super) async fn heal(self) -> Result<(), ApiError> {
         self.change(Vec::new(), true).await
     }
 
     /// Sets the faults of some directions. `LinkFault::default()` makes one work again. A link that flaps gets its
     /// [phase](FaultyLink::start_flapping) here.
-    pub async fn set(self, links: Vec<FaultyLink>) -> Result<(), ApiError> {
+    pub(super) async fn set(self, links: Vec<FaultyLink>) -> Result<(), ApiError> {
         self.peers.connected().await?;
         for id in links.iter().flat_map(|link| [link.from, link.to]) {
             self.peers.state().check_listed(id)?;

@@ -1,6 +1,6 @@
 //! The nodes of a cluster, if this page can control them: in tabs, in a room, or simulated.
 //!
-//! [`Control`] has the handles for users. They build on these:
+//! [`Control::act`] carries out all faults, repairs and changes, with the handles of [`Control`]. Those build on these:
 //!
 //! - `tab_loop`: the one task that decides where the nodes run
 //! - `peers`: the connection to that task, to the other tabs and to the nodes
@@ -12,6 +12,7 @@
 //! `messages.rs` passes each message from another tab to its handle, and `store.rs` sends
 //! reads and writes.
 
+pub mod act;
 pub mod archive;
 mod arrived_data;
 pub(crate) mod backend;
@@ -114,7 +115,7 @@ impl Control {
             members,
             links: Links { peers, nodes },
             counter,
-            windows: leak(Windows::new(peers, nodes, counter)),
+            windows: leak(Windows::new(peers, nodes)),
             outcomes: Outcomes {
                 peers,
                 nodes,
@@ -136,6 +137,7 @@ impl Control {
             peers,
             queue: Cell::new(Some(queue)),
         });
+        control.windows.control.get_or_init(|| control);
         arrived_data::watch(peers);
         control
     }

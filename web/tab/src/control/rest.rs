@@ -61,7 +61,7 @@ impl Control {
     ///
     /// # Errors
     /// Those of [`Self::rest`], and `BUSY`.
-    pub async fn continue_with_rest(&'static self) -> Result<Continued, ApiError> {
+    pub(super) async fn continue_with_rest(&'static self) -> Result<Continued, ApiError> {
         let cluster = &self.peers.page.name;
         let from = self.rest().await?.best;
         let state = match from {

@@ -42,7 +42,7 @@ pub struct Hold {
 
 impl LiveSettings {
     /// A visitor's change. Fails with `BAD_ARGUMENT`, which names the value that is out of bounds. Then nothing changes.
-    pub async fn configure(self, change: Change) -> Result<(), ApiError> {
+    pub(super) async fn configure(self, change: Change) -> Result<(), ApiError> {
         let tab = &self.peers.connected().await?.tabs.tab;
         self.check(&change)?;
         let messages = self.peers.page.layers().choose(wall_ms(), tab, change);

@@ -4,12 +4,11 @@ use crate::control::Control;
 use model::archive::ArchiveState;
 use model::experiments::fault::Fault;
 use model::experiments::measure::conditions::{Conditions, all_links};
-use model::experiments::measure::repairs::Repairs;
 use model::experiments::measure::row::Discarded;
 use model::experiments::measure::trial::Observed;
 use model::recording::event::EventCode;
 use model::settings::Settings;
-use model::{ApiError, Code, DiskFault, FaultyLink, LinkFault, State};
+use model::{ApiError, Code, FaultyLink};
 
 pub fn observe(control: &Control) -> Observed {
     let (status, links) = (control.status(), control.peers.links.borrow().faults());
@@ -48,28 +47,25 @@ pub fn conflict(what: &str) -> ApiError {
 
 /// A fault that a person has caused is theirs to repair.
 pub fn check_no_fault(control: &Control) -> Result<(), ApiError> {
-    if links(control).iter().any(|link| link.fault.is_cut()) {
-        return Err(conflict("A link is cut"));
-    }
-    if links(control).iter().any(|link| link.fault.flaps()) {
-        return Err(conflict("A link flaps"));
-    }
-    let starting = control.starting();
-    for node in control
-        .status()
-        .nodes
-        .iter()
-        .filter(|node| node.member && !starting.contains(&node.id))
-    {
-        let problem = match node.state {
-            State::Stopped | State::Failed => " is down",
-            State::Paused => " is paused",
-            State::Running if node.disk_fault.kind().is_some() => "'s disk has a fault",
-            State::Running => continue,
-        };
-        return Err(conflict(&format!("Node {}{problem}", node.id)));
-    }
-    Ok(())
+    let mut faults = control.faults().without_slow_links();
+    control
+        .starting()
+        .into_iter()
+        .for_each(|id| faults.forget(id));
+    let problem = if faults.links.iter().any(|link| link.fault.is_cut()) {
+        "A link is cut".to_owned()
+    } else if !faults.links.is_empty() {
+        "A link flaps".to_owned()
+    } else if let Some(id) = faults.down().first().or(faults.lost.first()) {
+        format!("Node {id} is down")
+    } else if let Some(id) = faults.paused.first() {
+        format!("Node {id} is paused")
+    } else if let Some((id, _)) = faults.disks.first() {
+        format!("Node {id}'s disk has a fault")
+    } else {
+        return Ok(());
+    };
+    Err(conflict(&problem))
 }
 
 /// A node finds damage only when it starts. So a trial's crash would cost its data.
@@ -98,23 +94,4 @@ pub async fn check_no_damage(control: &Control) -> Result<(), ApiError> {
         }
         _ => Ok(()),
     }
-}
-
-/// Makes all members work, and connects them. Returns what it has repaired.
-pub async fn repair_all(control: &Control) -> Result<Repairs, ApiError> {
-    let repairs = Repairs::find(&control.status(), &control.peers.links.borrow().faults());
-    let healed = repairs.cut_links.iter().map(|&(from, to)| FaultyLink {
-        from,
-        to,
-        fault: LinkFault::default(),
-    });
-    control.links.set(healed.collect()).await?;
-    for id in &repairs.paused {
-        control.nodes.resume(*id).await?;
-    }
-    for id in &repairs.faulty_disks {
-        control.disks.set_fault(*id, DiskFault::default()).await?;
-    }
-    control.nodes.restart_each(&repairs.down).await?;
-    Ok(repairs)
 }

@@ -20,11 +20,10 @@ use crate::control::Control;
 use crate::data::Data;
 use crate::keeping;
 use crate::state::PageState;
-use model::cluster::membership::Goal;
 use model::experiments::measure::plan::Plan;
-use model::experiments::measure::repairs::Repairs;
 use model::experiments::measure::row::Row;
 use model::settings::activity::Kind;
+use model::{Actor, ClusterAction, Faults};
 use model::{ApiError, Code, Update};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -43,7 +42,7 @@ pub struct Measure {
     activities: Activities,
     control: Option<&'static Control>,
     progress: Cell<Option<Progress>>,
-    repaired: RefCell<Repairs>,
+    repaired: RefCell<Faults>,
     is_undoing: Cell<bool>,
 }
 
@@ -97,7 +96,11 @@ impl Measure {
             let guard = self.activities.begin(kind).await?;
             let left = undo::finish_stored(control, self.data).await?;
             if repairs {
-                self.repaired.replace(health::repair_all(control).await?);
+                let faults = control.faults().without_slow_links();
+                control
+                    .act_all(Actor::Measurement, &faults.repairs())
+                    .await?;
+                self.repaired.replace(faults);
                 self.page.updates.publish(Update::Rows);
             }
             Run::new(self, control, &guard, left, is_aborted)?
@@ -126,11 +129,12 @@ impl Measure {
             return Ok(());
         };
         if node.here || !node.is_hosted() {
-            control.nodes.open_tab(node.id).await?;
+            control
+                .act(Actor::Visitor, ClusterAction::MoveToTab(node.id))
+                .await?;
         }
         control
-            .members
-            .change(Goal::TransferLeader(node.id))
+            .act(Actor::Visitor, ClusterAction::TransferLeader(node.id))
             .await
             .map(drop)
     }
@@ -148,7 +152,7 @@ impl Measure {
     }
 
     /// What this tab's latest measurement repaired before its first trial.
-    pub fn repaired(&self) -> Repairs {
+    pub fn repaired(&self) -> Faults {
         self.repaired.borrow().clone()
     }
 

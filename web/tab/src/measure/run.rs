@@ -33,7 +33,7 @@ use model::experiments::set_up::TRIALS;
 use model::protocol::messages::{CommandResult, NodeCommand};
 use model::recording::event::EventCode;
 use model::tab::CALL_TIMEOUT_MS;
-use model::{ApiError, CallOptions, Change, Code, Update};
+use model::{Actor, ApiError, CallOptions, Change, ClusterAction, Code, Update};
 
 /// If the timer's worker doesn't run, the page's own timer ends the trials, which then don't count.
 const TICK_WAIT_MS: u32 = 1_000;
@@ -157,7 +157,9 @@ impl<'a> Run<'a> {
         .await?;
         // Its ledger shares the nodes' disk.
         if was_counting {
-            self.control.counter.switch(false).await?;
+            self.control
+                .act(Actor::Measurement, ClusterAction::KeepWriting(None))
+                .await?;
         }
         // A tab that opens or closes with settings in its URL must not change them.
         let own = Change::to(&self.measure.page.layers().own());

@@ -18,7 +18,7 @@ use model::experiments::fault::{Fault, Target};
 use model::experiments::measure::trial::{Output, Trial};
 use model::recording::event::EventCode;
 use model::recording::point::Point;
-use model::{ApiError, DiskFault, LinkFault, Update};
+use model::{Actor, ApiError, ClusterAction, DiskFault, LinkFault, Update};
 
 pub type Shared = Rc<RefCell<Trial>>;
 
@@ -155,41 +155,28 @@ fn on_update(control: &Control, trial: &Shared, update: &Update) {
     }
 }
 
-async fn inject(control: &Control, target: Target) -> Result<(), ApiError> {
+async fn inject(control: &'static Control, target: Target) -> Result<(), ApiError> {
     let (id, failure) = (target.node, target.failure);
-    match failure.fault {
-        Fault::None | Fault::ClosedTab => Ok(()),
-        Fault::Crash => control.nodes.crash(id).await,
-        Fault::Stop => control.nodes.stop(id).await,
-        Fault::Pause => control.nodes.pause(id, None).await,
-        Fault::Cut | Fault::Deaf | Fault::Link => {
-            let mut links = links(control);
-            links.retain(|link| target.cuts(link));
-            links
-                .iter_mut()
-                .for_each(|link| link.fault = LinkFault::CUT);
-            control.links.set(links).await
-        }
+    let mut links = links(control);
+    links.retain(|link| target.cuts(link));
+    let action = match failure.fault {
+        Fault::None | Fault::ClosedTab => return Ok(()),
+        Fault::Crash => ClusterAction::Crash(id),
+        Fault::Stop => ClusterAction::ShutDown(id),
+        Fault::Pause => ClusterAction::pause(id),
+        Fault::Cut | Fault::Deaf | Fault::Link => ClusterAction::links(
+            links.iter().map(|link| (link.from, link.to)),
+            LinkFault::CUT,
+        ),
         Fault::Flap => {
             let flapping = control.peers.page.settings().flapping();
-            let mut links = links(control);
-            links.retain(|link| target.cuts(link));
             for link in &mut links {
                 link.fault.flapping = Some(flapping);
             }
-            control.links.set(links).await
+            ClusterAction::Links(links)
         }
-        Fault::SlowDisk => {
-            control
-                .disks
-                .set_fault(id, DiskFault::delay(failure.delay_ms as f64))
-                .await
-        }
-        Fault::HungDisk => {
-            control
-                .disks
-                .set_fault(id, DiskFault::delay(DiskFault::HANG_MS))
-                .await
-        }
-    }
+        Fault::SlowDisk => ClusterAction::disk(id, DiskFault::delay(failure.delay_ms as f64)),
+        Fault::HungDisk => ClusterAction::disk(id, DiskFault::delay(DiskFault::HANG_MS)),
+    };
+    control.act(Actor::Measurement, action).await.map(drop)
 }

@@ -12,7 +12,7 @@ use browser::lock::{self, Mode};
 use model::experiments::fault::Fault;
 use model::experiments::measure::undo::Undo;
 use model::protocol::names;
-use model::{ApiError, CallOptions, DiskFault, FaultyLink, LinkFault};
+use model::{Actor, ApiError, CallOptions, ClusterAction, DiskFault, FaultyLink, LinkFault};
 use storage::ledger;
 
 const RETRY_MS: u32 = 2_000;
@@ -51,12 +51,15 @@ pub async fn finish_stored(control: &'static Control, data: &Data) -> Result<Und
     let cluster = &control.peers.page.name;
     let mut undo = load(control).await?;
     if let Some(mut earlier) = experiment_note::earlier_measurement(cluster) {
-        control.settings.configure(earlier.settings).await?;
         let members = control.peers.state().members();
         earlier
             .links
             .retain(|link| members.contains(&link.from) && members.contains(&link.to));
-        control.links.set(earlier.links).await?;
+        let actions = [
+            ClusterAction::Configure(earlier.settings),
+            ClusterAction::Links(earlier.links),
+        ];
+        control.act_all(Actor::Measurement, &actions).await?;
         // It doesn't name the fault.
         for fault in [Fault::Pause, Fault::HungDisk, Fault::Stop] {
             repair(
@@ -85,7 +88,9 @@ pub async fn finish(
     if undo.counter || undo.fault.is_some() {
         repair(control, &undo).await?;
         if undo.counter {
-            control.counter.switch(true).await?;
+            control
+                .act(Actor::Measurement, control.counter.switching(true))
+                .await?;
         }
         undo = Undo {
             prefixes: undo.prefixes,
@@ -110,7 +115,7 @@ pub async fn finish(
 }
 
 /// Ends a trial's fault, if it is still there. What a person has changed meanwhile stays.
-pub async fn repair(control: &Control, undo: &Undo) -> Result<(), ApiError> {
+pub async fn repair(control: &'static Control, undo: &Undo) -> Result<(), ApiError> {
     let peers = control.peers;
     let Some((id, fault)) = undo
         .fault
@@ -120,7 +125,7 @@ pub async fn repair(control: &Control, undo: &Undo) -> Result<(), ApiError> {
     };
     peers.query_locks().await;
     let runs = peers.state().is_running(id);
-    match fault {
+    let action = match fault {
         Fault::Cut | Fault::Deaf | Fault::Link | Fault::Flap => {
             let (now, mut links) = (super::health::links(control), undo.links.clone());
             let is_own = if fault == Fault::Flap {
@@ -129,15 +134,17 @@ pub async fn repair(control: &Control, undo: &Undo) -> Result<(), ApiError> {
                 LinkFault::is_cut
             };
             links.retain(|link| is_own(&FaultyLink::in_force(&now, link.from, link.to)));
-            control.links.set(links).await
+            ClusterAction::Links(links)
         }
-        Fault::Crash | Fault::Stop => control.nodes.restart_each(&[id]).await,
-        Fault::Pause if runs => control.nodes.resume(id).await,
-        Fault::SlowDisk | Fault::HungDisk if runs => {
-            control.disks.set_fault(id, DiskFault::default()).await
-        }
-        _ => Ok(()),
-    }
+        Fault::Crash | Fault::Stop => ClusterAction::Restart(id),
+        Fault::Pause if runs => ClusterAction::Resume(id),
+        Fault::SlowDisk | Fault::HungDisk if runs => ClusterAction::disk(id, DiskFault::default()),
+        _ => return Ok(()),
+    };
+    control
+        .act_all(Actor::Measurement, &[action])
+        .await
+        .map(drop)
 }
 
 pub async fn delete_keys(

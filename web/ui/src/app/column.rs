@@ -88,7 +88,7 @@ pub fn Column(
                         selection.ask(index);
                     }
                 />
-                {capabilities.disks.then(|| view! { <Counter client shown ledger summary rate=live.write_rate /> })}
+                {capabilities.disks.then(|| view! { <Counter client shown ledger summary offers_rates=true /> })}
                 <RecentKeys shown source=keys list />
                 <Verdict shown verdict=reports.verdict ledger />
             </div>

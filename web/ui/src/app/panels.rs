@@ -53,7 +53,7 @@ pub fn Panels(
             Panel::Measure => {
                 return view! {
                     <Measure measuring sources speed=reports.measured ledger=live.ledger>
-                        <Counter client shown ledger=live.ledger summary rate=live.write_rate />
+                        <Counter client shown ledger=live.ledger summary offers_rates=true />
                     </Measure>
                 }
                 .into_any();

@@ -3,6 +3,7 @@
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html;
 use leptos::prelude::*;
+use model::ClusterAction;
 use model::experiments::ledger::deaths::{Death, Figures, Kind};
 use model::settings::Hosting;
 use tab::control::endurance::{Board, Stage};
@@ -67,11 +68,11 @@ fn Panel(client: Client, board: Memo<Board>, lesson: RwSignal<Option<String>>) -
                 node.member && !matches!(&host, Hosting::Nodes(own) if own.contains(&node.id))
             });
             control.endurance.pause();
-            control
-                .nodes
-                .open_tab(movable.last().copied().unwrap_or(0))
+            let last = movable.last().copied().unwrap_or(0);
+            client
+                .act(ClusterAction::MoveToTab(last))
                 .await
-                .map(|()| String::new())
+                .map(|_| String::new())
         })
     };
     let end = move |_| {

@@ -39,7 +39,7 @@ impl Sharing {
         let journal = StoredValue::new(Journal::default());
         let is_writing = Memo::new(move |_| live.ledger.read().is_on);
         Effect::new(move |_| {
-            let writes = is_writing.get().then(|| live.write_rate.get());
+            let writes = is_writing.get().then(|| live.ledger.read().rate);
             let entry = Entry::new(writes, reports.activities.read().iter().map(|it| &it.kind));
             journal.write_value().note(cluster_ms(), entry);
         });

@@ -3,35 +3,36 @@
 use std::collections::BTreeSet;
 
 use crate::text::node_names::nodes;
-use model::experiments::measure::repairs::Repairs;
+use model::{Faults, FaultyLink};
 
 /// Announces the repairs. `subject` names what would start the measurement. `None` if there is nothing to repair.
-pub fn announcement(subject: &str, repairs: &Repairs) -> Option<String> {
-    Some(format!("{subject} will first {}.", actions(repairs)?))
+pub fn announcement(subject: &str, faults: &Faults) -> Option<String> {
+    Some(format!("{subject} will first {}.", actions(faults)?))
 }
 
 /// Reports the repairs after they were made. `None` if there were none.
-pub fn report(repairs: &Repairs) -> Option<String> {
+pub fn report(faults: &Faults) -> Option<String> {
     Some(format!(
         "The measurement first had to {}.",
-        actions(repairs)?
+        actions(faults)?
     ))
 }
 
 /// For example, "restart nodes 1 and 3, and resume node 2".
-fn actions(repairs: &Repairs) -> Option<String> {
+fn actions(faults: &Faults) -> Option<String> {
     let for_nodes =
         |verb: &str, ids: &[u64]| (!ids.is_empty()).then(|| format!("{verb} {}", nodes(ids)));
-    let disks = if repairs.faulty_disks.len() == 1 {
+    let faulty_disks = Vec::from_iter(faults.disks.iter().map(|(id, _)| *id));
+    let disks = if faulty_disks.len() == 1 {
         "repair the disk of"
     } else {
         "repair the disks of"
     };
     let mut actions: Vec<String> = [
-        for_nodes("restart", &repairs.down),
-        for_nodes("resume", &repairs.paused),
-        for_nodes(disks, &repairs.faulty_disks),
-        heal(&repairs.cut_links),
+        for_nodes("restart", &faults.down()),
+        for_nodes("resume", &faults.paused),
+        for_nodes(disks, &faulty_disks),
+        heal(&faults.links),
     ]
     .into_iter()
     .flatten()
@@ -44,10 +45,10 @@ fn actions(repairs: &Repairs) -> Option<String> {
 }
 
 /// The two directions between a pair of nodes count as one link.
-fn heal(directions: &[(u64, u64)]) -> Option<String> {
+fn heal(directions: &[FaultyLink]) -> Option<String> {
     let links: BTreeSet<(u64, u64)> = directions
         .iter()
-        .map(|&(from, to)| (from.min(to), from.max(to)))
+        .map(|&FaultyLink { from, to, .. }| (from.min(to), from.max(to)))
         .collect();
     let &(one, other) = links.first()?;
     Some(match links.len() {
@@ -59,7 +60,7 @@ fn heal(directions: &[(u64, u64)]) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use model::{Code, DiskFault, FaultyLink, LinkFault, NodeStatus, State, Status};
+    use model::{Code, DiskFault, LinkFault, NodeStatus, State, Status};
 
     fn healthy() -> Status {
         let node = |id| NodeStatus {
@@ -80,7 +81,7 @@ mod tests {
             fault: LinkFault::CUT,
         };
         let links: Vec<_> = cuts.iter().map(cut).collect();
-        announcement("Measuring", &Repairs::find(status, &links))
+        announcement("Measuring", &Faults::new(status, &links, &[]))
     }
 
     #[test]

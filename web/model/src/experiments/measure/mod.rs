@@ -3,7 +3,6 @@
 
 pub mod conditions;
 pub mod plan;
-pub mod repairs;
 pub mod row;
 pub mod temporary_keys;
 pub mod trial;

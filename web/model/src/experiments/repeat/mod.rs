@@ -13,7 +13,7 @@ pub mod text;
 
 use crate::experiments::write_rate::WriteRate;
 use crate::settings::Settings;
-use crate::{Change, DiskFault, LinkFault};
+use crate::{Change, ClusterAction, DiskFault, LinkFault, Place, Stored};
 
 pub const STEPS_MAX: usize = 100;
 pub const DURATION_MAX_MS: u32 = 10 * 60_000;
@@ -38,6 +38,7 @@ pub struct Step {
     pub action: Action,
 }
 
+/// What a step does. Unlike a [`ClusterAction`], it names nodes by their roles, and has only what links can store.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Action {
     Writes(Option<WriteRate>),
@@ -127,9 +128,45 @@ impl Action {
         }
     }
 
+    /// What carries the step out. `ids` are the nodes that were chosen for [`Self::nodes`].
+    pub fn with_ids(&self, ids: &[u64], members: &[u64]) -> Vec<ClusterAction> {
+        vec![match self {
+            Self::Nodes(verb, _) => return ids.iter().map(|id| verb.of(*id)).collect(),
+            Self::Configure(change) if change.is_empty() => return Vec::new(),
+            Self::Configure(change) => ClusterAction::Configure(change.clone()),
+            Self::Writes(rate) => ClusterAction::KeepWriting(*rate),
+            Self::Disk(_, fault) => ClusterAction::disk(ids[0], *fault),
+            Self::Links(ways, fault) => ClusterAction::links(ways.directions(ids, members), *fault),
+            Self::HealAll => ClusterAction::HealAll,
+            Self::AddLearner => ClusterAction::Add {
+                id: None,
+                learner: true,
+            },
+        }]
+    }
+
     /// How many nodes later steps can name by this one.
     pub fn places(&self) -> usize {
         self.nodes().len() + usize::from(*self == Self::AddLearner)
+    }
+}
+
+impl Verb {
+    fn of(self, id: u64) -> ClusterAction {
+        match self {
+            Self::Crash => ClusterAction::Crash(id),
+            Self::ShutDown => ClusterAction::ShutDown(id),
+            Self::Restart => ClusterAction::Restart(id),
+            Self::Pause => ClusterAction::pause(id),
+            Self::Resume => ClusterAction::Resume(id),
+            Self::Wipe => ClusterAction::Wipe(id),
+            Self::DamageWal => ClusterAction::damage(id, Stored::Wal, Place::Last),
+            Self::DamageSnapshot => ClusterAction::damage(id, Stored::Snapshot, Place::Last),
+            Self::Lead => ClusterAction::TransferLeader(id),
+            Self::Promote => ClusterAction::Promote(id),
+            Self::Remove => ClusterAction::Remove(id),
+            Self::Replace => ClusterAction::Replace(id),
+        }
     }
 }
 

@@ -269,13 +269,13 @@ impl Archive {
             .ok_or_else(|| ApiError::new(Code::Unsupported, sentence))
     }
 
-    pub async fn set_broken(&self, is_broken: bool) -> Result<(), ApiError> {
+    pub(in crate::control) async fn set_broken(&self, is_broken: bool) -> Result<(), ApiError> {
         self.record().await?;
         self.disk.set_broken(is_broken).await?;
         self.report_change().await
     }
 
-    pub async fn wipe(&self) -> Result<(), ApiError> {
+    pub(in crate::control) async fn wipe(&self) -> Result<(), ApiError> {
         self.record().await?;
         self.disk.wipe().await?;
         self.report_change().await

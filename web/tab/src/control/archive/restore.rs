@@ -24,7 +24,7 @@ impl Control {
     ///
     /// # Errors
     /// `NOT_LOST`, `ARCHIVE_LOST`, `ARCHIVE_FAILED`, `CONFLICT`, `UNREADABLE_CLUSTER`; storage errors.
-    pub async fn restore_from_archive(
+    pub(in crate::control) async fn restore_from_archive(
         &'static self,
         until: RestoreStep,
     ) -> Result<RestoreStatus, ApiError> {

@@ -51,7 +51,7 @@ impl Members {
 
     /// Deletes all data of a node that doesn't run. A member has then forgotten its vote, and can't
     /// come back under its id. A removed node is no longer listed.
-    pub async fn wipe(&self, id: u64) -> Result<(), ApiError> {
+    pub(crate) async fn wipe(&self, id: u64) -> Result<(), ApiError> {
         let peers = self.peers;
         peers.connected().await?;
         peers.query_locks().await;
@@ -71,7 +71,7 @@ impl Members {
     ///
     /// Spare workers learn late that the node must stay down. So this tab queues for the node's lock before the crash, and they
     /// can't overtake it.
-    pub async fn crash_and_wipe(&self, id: u64) -> Result<(), ApiError> {
+    pub(in crate::control) async fn crash_and_wipe(&self, id: u64) -> Result<(), ApiError> {
         let peers = self.peers;
         peers.connected().await?;
         peers

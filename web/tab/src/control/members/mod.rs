@@ -58,7 +58,7 @@ impl Members {
     }
 
     /// Returns the node that the change was about. If it fails, the same call continues it.
-    pub async fn change(&self, goal: Goal) -> Result<u64, ApiError> {
+    pub(crate) async fn change(&self, goal: Goal) -> Result<u64, ApiError> {
         self.change_within(goal, self.default_timeout_ms()).await
     }
 
@@ -66,7 +66,7 @@ impl Members {
         self.peers.time_limit_ms(TIME_LIMIT)
     }
 
-    pub async fn change_within(&self, goal: Goal, timeout_ms: f64) -> Result<u64, ApiError> {
+    pub(crate) async fn change_within(&self, goal: Goal, timeout_ms: f64) -> Result<u64, ApiError> {
         if let Goal::Add { .. } | Goal::Promote(_) | Goal::Remove(_) | Goal::Replace(_) = goal {
             self.peers.backend.check_change_of_members()?;
         }

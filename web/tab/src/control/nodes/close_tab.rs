@@ -12,7 +12,7 @@ impl Nodes {
     ///
     /// # Errors
     /// `NOT_RUNNING` if no tab is known; `TIMEOUT` if the tab stays open.
-    pub async fn close_tab(&self, id: u64) -> Result<(), ApiError> {
+    pub(in crate::control) async fn close_tab(&self, id: u64) -> Result<(), ApiError> {
         let peers = self.peers;
         peers
             .page

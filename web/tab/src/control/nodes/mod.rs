@@ -29,7 +29,7 @@ pub struct Nodes {
 
 impl Nodes {
     /// Starts a node in this tab. If it was stopped on purpose, this undoes that.
-    pub async fn start(&self, id: u64) -> Result<(), ApiError> {
+    pub(in crate::control) async fn start(&self, id: u64) -> Result<(), ApiError> {
         let peers = self.peers;
         peers.connected().await?;
         peers.state().check_startable(id)?;
@@ -41,7 +41,7 @@ impl Nodes {
     }
 
     /// Starts a node in the tab where it ran last. If that tab is closed or doesn't do it, starts it here.
-    pub async fn restart(&self, id: u64) -> Result<(), ApiError> {
+    pub(in crate::control) async fn restart(&self, id: u64) -> Result<(), ApiError> {
         let peers = self.peers;
         peers.connected().await?;
         let last_tab = peers.state().open_tab_of(id).cloned();
@@ -86,17 +86,8 @@ impl Nodes {
         Ok(true)
     }
 
-    /// Starts all nodes that don't run and can come back. If one fails, the others still start.
-    pub async fn start_all(&self) -> Result<(), ApiError> {
-        let down = self
-            .peers
-            .state()
-            .startable(&[State::Failed, State::Stopped]);
-        self.restart_each(&down).await
-    }
-
     /// Restarts those of these nodes that can come back.
-    pub async fn restart_each(&self, ids: &[u64]) -> Result<(), ApiError> {
+    pub(in crate::control) async fn restart_each(&self, ids: &[u64]) -> Result<(), ApiError> {
         let results = join_all(ids.iter().map(|id| self.restart(*id))).await;
         results.into_iter().try_for_each(|result| match result {
             // Another press or another tab has started it in the meantime.
@@ -108,12 +99,12 @@ impl Nodes {
     }
 
     /// Stops a node cleanly: a leader hands over first. It doesn't start again by itself.
-    pub async fn stop(&self, id: u64) -> Result<(), ApiError> {
+    pub(in crate::control) async fn stop(&self, id: u64) -> Result<(), ApiError> {
         self.peers.ask(Command::Stop(id)).await.map(drop)
     }
 
     /// The same, but it also succeeds for a node that has failed and would be restarted.
-    pub async fn stop_for_good(&self, id: u64) -> Result<(), ApiError> {
+    pub(in crate::control) async fn shut_down(&self, id: u64) -> Result<(), ApiError> {
         let has_failed = self.peers.state().startable(&[State::Failed]).contains(&id);
         match self.stop(id).await {
             Err(error) if has_failed && error.code == Code::NotRunning => Ok(()),
@@ -146,16 +137,16 @@ impl Nodes {
     }
 
     /// Terminates a node's worker without flushing anything.
-    pub async fn crash(&self, id: u64) -> Result<(), ApiError> {
+    pub(in crate::control) async fn crash(&self, id: u64) -> Result<(), ApiError> {
         self.call(id, NodeCall::Crash).await.map(drop)
     }
 
     /// Makes a node stop responding, for a while or until it is resumed.
-    pub async fn pause(&self, id: u64, ms: Option<f64>) -> Result<(), ApiError> {
+    pub(in crate::control) async fn pause(&self, id: u64, ms: Option<f64>) -> Result<(), ApiError> {
         self.call(id, NodeCall::Pause { ms }).await.map(drop)
     }
 
-    pub async fn resume(&self, id: u64) -> Result<(), ApiError> {
+    pub(in crate::control) async fn resume(&self, id: u64) -> Result<(), ApiError> {
         self.call(id, NodeCall::Resume).await.map(drop)
     }
 }

@@ -21,7 +21,7 @@ impl Nodes {
     /// # Errors
     /// `REMOVED`, `NOT_MEMBER`; `FAILED` if it doesn't run there; `TIMEOUT` if the tab is still
     /// waiting for it; `POPUP_BLOCKED` if there is no such tab.
-    pub async fn open_tab(&'static self, id: u64) -> Result<(), ApiError> {
+    pub(in crate::control) async fn open_tab(&'static self, id: u64) -> Result<(), ApiError> {
         let before = self.prepare_move(id).await?;
         let url = address::for_host(&self.peers.page.name, id)?;
         // A tab that was waiting for the node may just have been closed.

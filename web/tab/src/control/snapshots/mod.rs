@@ -39,7 +39,7 @@ pub struct Backup {
 
 impl Snapshots {
     /// Makes a running node take a snapshot. Returns its index once it is durable.
-    pub async fn take(self, id: u64, timeout_ms: f64) -> Result<u64, ApiError> {
+    pub(in crate::control) async fn take(self, id: u64, timeout_ms: f64) -> Result<u64, ApiError> {
         let deadline = Deadline::after(timeout_ms);
         self.peers.refresh().await?;
         self.take_by(id, deadline).await

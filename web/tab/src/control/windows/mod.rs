@@ -4,11 +4,11 @@
 
 mod moves;
 
-use std::cell::{Cell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use super::counter::Counter;
+use super::Control;
 use super::nodes::Nodes;
 use super::peers::Peers;
 use crate::page::{address, popup, reload};
@@ -23,7 +23,8 @@ use model::tab::Finding;
 pub struct Windows {
     peers: &'static Peers,
     nodes: &'static Nodes,
-    counter: &'static Counter,
+    /// It is set as soon as it exists.
+    pub(super) control: OnceCell<&'static Control>,
     /// The open windows, each with its node.
     open: RefCell<BTreeMap<TabId, u64>>,
     /// The last window of each node that was closed.
@@ -40,15 +41,11 @@ pub struct Windows {
 }
 
 impl Windows {
-    pub(super) fn new(
-        peers: &'static Peers,
-        nodes: &'static Nodes,
-        counter: &'static Counter,
-    ) -> Self {
+    pub(super) fn new(peers: &'static Peers, nodes: &'static Nodes) -> Self {
         Self {
             peers,
             nodes,
-            counter,
+            control: OnceCell::new(),
             open: RefCell::default(),
             closed: RefCell::default(),
             pages: RefCell::default(),

@@ -16,7 +16,7 @@ use model::protocol::names::{self, TabId};
 use model::protocol::storage_keys::local;
 use model::recording::event::Occurrence;
 use model::tab::{Command, Placement};
-use model::{ApiError, Code};
+use model::{Actor, ApiError, Code};
 
 /// How long a node may take to move, in milliseconds.
 const MOVE_MS: u32 = 30_000;
@@ -34,10 +34,19 @@ impl Windows {
         // The windows begin with their first suggestion again.
         _ = web_storage::local().map(|storage| storage.remove_item(&local::suggestion(&page.name)));
         self.show(id).await?;
-        if self.counter.is_on() {
-            return Ok(());
+        self.keep_writing(true).await.map(drop)
+    }
+
+    /// Switches *Keep writing* on or off, and returns whether that was a change.
+    async fn keep_writing(&self, is_on: bool) -> Result<bool, ApiError> {
+        let control = self.control.get().ok_or_else(ApiError::closed)?;
+        if control.counter.is_on() == is_on {
+            return Ok(false);
         }
-        self.counter.switch(true).await
+        control
+            .act(Actor::Visitor, control.counter.switching(is_on))
+            .await?;
+        Ok(true)
     }
 
     /// Raises a node's window, or opens it.
@@ -194,9 +203,8 @@ impl Windows {
             let voters = state.status("", &[]).newest_quorum().voters().len();
             state.members_to_bring_back(self.peers.page.settings().revives(voters))
         };
-        let was_writing = self.counter.is_on();
-        let switched = self.counter.switch(false).await;
-        if was_writing && switched.is_ok() {
+        let switched = self.keep_writing(false).await;
+        if switched == Ok(true) {
             self.peers.report(0, Occurrence::CounterStopped);
         }
         self.become_ordinary();
@@ -213,7 +221,7 @@ impl Windows {
             }
         }
         self.peers.send(TabMessage::CloseWindows);
-        switched
+        switched.map(drop)
     }
 
     /// Hosts a node in this page, wherever it runs now.

@@ -22,7 +22,7 @@ use model::cluster::state::ClusterRecord;
 use model::protocol::simulated::{IDENTITY, Moment, Start, ToSimulation};
 use model::settings::Simulation;
 use model::tab::{Event, Kind};
-use model::{ApiError, Code, FaultyLink, LinkFault};
+use model::{Actor, ApiError, ClusterAction, Code, FaultyLink, LinkFault};
 use storage::registry::record::keep_unstored;
 
 pub const CAPABILITIES: Capabilities = Capabilities {
@@ -180,20 +180,21 @@ impl SimulatedCluster {
                 to,
                 fault: LinkFault::CUT,
             });
-            self.control.links.set(links.collect()).await?;
+            self.control
+                .act(Actor::Link, ClusterAction::Links(links.collect()))
+                .await?;
         }
         for id in down.iter().chain(crashed).chain(paused) {
             self.control.peers.time.settled().await?;
-            let nodes = &self.control.nodes;
-            let caused = match *id {
-                id if paused.contains(&id) => nodes.pause(id, None).await,
-                id if crashed.contains(&id) => nodes.crash(id).await,
-                id => nodes.stop(id).await,
+            let action = match *id {
+                id if paused.contains(&id) => ClusterAction::pause(id),
+                id if crashed.contains(&id) => ClusterAction::Crash(id),
+                id => ClusterAction::ShutDown(id),
             };
-            match caused {
+            match self.control.act(Actor::Link, action).await {
                 // The copy of a wiped or damaged disk has never started.
                 Err(error) if error.code == Code::NotRunning && !paused.contains(id) => {}
-                other => other?,
+                other => _ = other?,
             }
         }
         Ok(())

@@ -4,8 +4,7 @@ use leptos::prelude::*;
 
 use super::Controls;
 use super::actions::Actions;
-use model::cluster::membership::Goal;
-use model::{ApiError, Code};
+use model::{ApiError, ClusterAction, Code};
 use view_model::navigation::open::Menu;
 
 #[component]
@@ -23,11 +22,13 @@ pub fn AddNodes(controls: Controls, actions: Actions) -> impl IntoView {
             ));
         }
         actions.run(async move {
-            let members = controls.client.cluster().control()?.members;
             is_adding.try_set(true);
-            let added = members.change(Goal::Add { id: None, learner }).await;
+            let added = controls
+                .client
+                .act(ClusterAction::Add { id: None, learner })
+                .await;
             is_adding.try_set(false);
-            let id = added?;
+            let id = added?.number()?;
             Ok(format!(
                 "Node {id} has joined as a {}.",
                 if learner { "learner" } else { "voter" }

@@ -1,11 +1,10 @@
 //! The archive's buttons, and its menu, which lists what it has.
 
-use futures_util::future::join_all;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use model::archive::{ARCHIVE, ArchiveState};
 use model::worker::inside::{DiskPage, DiskQuery, PAIRS_MAX, RecordRow, SnapshotRow};
-use model::{ApiError, Place, Stored};
+use model::{Actor, ClusterAction, Place, Stored};
 use view_model::archive::unreadable;
 use view_model::logs::command::entry_text;
 use view_model::text::figures::{bytes, count, grouped};
@@ -43,14 +42,11 @@ pub fn BreakButton(controls: Controls, action: ActionStatus, hook: &'static str)
     let is_broken = move || controls.archive_state() == ArchiveState::Broken;
     let toggle = move |_| {
         action.run(async move {
-            controls
-                .client
-                .cluster()
-                .control()?
-                .archive
-                .set_broken(!untrack(is_broken))
-                .await
-                .map(|()| String::new())
+            let toggle = match untrack(is_broken) {
+                true => ClusterAction::RepairArchive,
+                false => ClusterAction::BreakArchive,
+            };
+            controls.client.act(toggle).await.map(|_| String::new())
         })
     };
     view! {
@@ -80,12 +76,11 @@ pub fn WipeDisksButton(controls: Controls, action: ActionStatus) -> impl IntoVie
                 controls.live.status.read_untracked().leader,
             );
             ids.sort_unstable_by_key(|id| *id == leader);
-            let wiped =
-                join_all(ids.into_iter().map(|id| control.members.crash_and_wipe(id))).await;
-            wiped
-                .into_iter()
-                .collect::<Result<(), ApiError>>()
-                .map(|()| String::new())
+            let wipes = Vec::from_iter(ids.into_iter().map(ClusterAction::Wipe));
+            control
+                .act_all(Actor::Visitor, &wipes)
+                .await
+                .map(|_| String::new())
         })
     };
     let is_asking = RwSignal::new(false);
@@ -271,16 +266,11 @@ fn Destroy(controls: Controls, action: ActionStatus) -> impl IntoView {
     let asked = RwSignal::new(None::<Harm>);
     let destroy = move |harm| {
         action.run(async move {
-            let control = controls.client.cluster().control()?;
-            match harm {
-                Harm::Damage => {
-                    control
-                        .disks
-                        .corrupt(ARCHIVE, Stored::Wal, Place::Last)
-                        .await?
-                }
-                Harm::Wipe => control.archive.wipe().await?,
-            }
+            let harming = match harm {
+                Harm::Damage => ClusterAction::damage(ARCHIVE, Stored::Wal, Place::Last),
+                Harm::Wipe => ClusterAction::WipeArchive,
+            };
+            controls.client.act(harming).await?;
             Ok(match harm {
                 Harm::Damage => "You damaged the archive.",
                 Harm::Wipe => "You wiped the archive.",

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use super::Controls;
 use crate::widgets::action::ActionStatus;
+use model::ClusterAction;
 use view_model::navigation::control::Control;
 
 /// Closes the tab of node `id`, which is called `name`. `viewing` says whether a saved run is shown.
@@ -16,9 +17,8 @@ pub fn CloseTab(
     viewing: Memo<bool>,
 ) -> impl IntoView {
     let close = move |_| {
-        let cluster = controls.client.cluster();
         action.run(async move {
-            cluster.control()?.nodes.close_tab(id).await?;
+            controls.client.act(ClusterAction::CloseTab(id)).await?;
             Ok(String::new())
         });
     };

@@ -4,7 +4,7 @@ use super::Controls;
 use crate::widgets::signal::set_if_changed;
 use model::protocol::simulated::ToSimulation;
 use model::settings::SLOW;
-use model::{ApiError, Change};
+use model::{ApiError, Change, ClusterAction};
 
 impl Controls {
     pub async fn configure(self, change: Change) -> Result<String, ApiError> {
@@ -16,7 +16,7 @@ impl Controls {
             self.client
                 .direct(&ToSimulation::Play(moment.plays, moment.speed.min(SLOW)));
         }
-        cluster.control()?.settings.configure(change).await?;
+        self.client.act(ClusterAction::Configure(change)).await?;
         set_if_changed(self.settings, cluster.page.settings());
         Ok(String::new())
     }

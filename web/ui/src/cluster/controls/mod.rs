@@ -46,7 +46,7 @@ use model::recording::event::EventCode;
 use model::settings::Settings;
 use model::settings::activity::{Activity, Kind};
 use model::settings::layers::Differences;
-use model::{ApiError, Change, FaultyLink, LinkFault, Work};
+use model::{Actor, ApiError, Change, ClusterAction, LinkFault, Work};
 use tab::page::address::{self, for_host};
 use view_model::history::moment::PRESENT;
 use view_model::map::ways::Ways;
@@ -118,47 +118,50 @@ impl Controls {
 
     /// Does what helps the cluster, and shows the result at `action`.
     pub fn help(self, action: ActionStatus, help: Help) {
-        let cluster = self.client.cluster();
+        let (cluster, silence) = (self.client.cluster(), || Said::from(String::new()));
         action.run(async move {
             let control = cluster.control()?;
-            let done = match help {
-                Help::Start(id) => control.nodes.restart_each(&[id]).await.map(|()| ""),
-                Help::Reopen(id) => self.run(Verb::OpenTab, id, action).await.map(|_| ""),
-                Help::OpenWindow(id) => control.windows.show(id).await.map(|()| ""),
+            let repairs = |is_wanted: fn(&ClusterAction) -> bool| {
+                Vec::from_iter(control.faults().repairs().into_iter().filter(is_wanted))
+            };
+            let actions = match help {
+                Help::Start(id) => vec![ClusterAction::Restart(id)],
                 Help::CrashAndStart(id) => {
-                    control.nodes.crash(id).await?;
-                    control.nodes.restart_each(&[id]).await.map(|()| "")
+                    vec![ClusterAction::Crash(id), ClusterAction::Restart(id)]
                 }
+                Help::Resume(id) => vec![ClusterAction::Resume(id)],
+                Help::StartAll => repairs(|it| matches!(it, ClusterAction::Restart(_))),
+                Help::RepairDisks(_) => repairs(|it| matches!(it, ClusterAction::Disk { .. })),
+                Help::Heal => vec![ClusterAction::HealAll],
+                Help::RepairArchive => vec![ClusterAction::RepairArchive],
+                Help::Restore => vec![ClusterAction::Restore(RestoreStep::Start)],
                 Help::Replace(id) => return self.run(Verb::Replace, id, action).await,
-                Help::Resume(id) => control.nodes.resume(id).await.map(|()| ""),
-                // A node may turn out to have lost its disk. The status says which ones run.
-                Help::StartAll => control.nodes.start_all().await.map(|_| ""),
-                Help::Heal => control.links.heal().await.map(|()| ""),
-                Help::ClearLinks => self.configure(Change::clear_links()).await.map(|_| ""),
-                Help::RepairDisks(_) => control.disks.repair_all().await.map(|()| ""),
+                Help::Reopen(id) => {
+                    return self.run(Verb::OpenTab, id, action).await.map(|_| silence());
+                }
+                Help::OpenWindow(id) => return control.windows.show(id).await.map(|()| silence()),
+                Help::ClearLinks => {
+                    return self.configure(Change::clear_links()).await.map(Said::from);
+                }
                 Help::Reload => {
                     tab::page::window::reload();
-                    Ok("")
+                    return Ok(silence());
                 }
-                Help::RepairArchive => control.archive.set_broken(false).await.map(|()| ""),
-                Help::Restore => control
-                    .restore_from_archive(RestoreStep::Start)
-                    .await
-                    .map(|_| ""),
                 Help::Continue(_) if cluster.page.capabilities.time => {
                     let mut settings = cluster.page.settings();
                     settings.nodes = self.live.members.read_untracked().len() as u64;
                     address::open(&address::with(
                         &[vec![("engine", "sim".to_owned())], settings.unusual()].concat(),
                     )?);
-                    Ok("")
+                    return Ok(silence());
                 }
-                Help::Continue(_) => control
-                    .continue_with_rest()
-                    .await
-                    .map(|_| "New nodes continue."),
+                Help::Continue(_) => {
+                    self.client.act(ClusterAction::ContinueWithRest).await?;
+                    return Ok("New nodes continue.".to_owned().into());
+                }
             };
-            done.map(|said| said.to_owned().into())
+            control.act_all(Actor::Visitor, &actions).await?;
+            Ok(silence())
         });
     }
 
@@ -174,7 +177,7 @@ impl Controls {
         let said = verb::run(verb, self, id).await?;
         // Nothing of it is left to look at, so it leaves the list.
         if was_wiped && matches!(verb, Verb::Replace | Verb::Remove) {
-            cluster.control()?.members.wipe(id).await?;
+            self.client.act(ClusterAction::WipeIfDown(id)).await?;
         }
         Ok(said)
     }
@@ -271,15 +274,10 @@ impl Controls {
         directions: Vec<(u64, u64)>,
         fault: LinkFault,
     ) -> Result<(), ApiError> {
-        let links = directions
-            .into_iter()
-            .map(|(from, to)| FaultyLink { from, to, fault });
         self.client
-            .cluster()
-            .control()?
-            .links
-            .set(links.collect())
+            .act(ClusterAction::links(directions, fault))
             .await
+            .map(drop)
     }
 }
 

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::Controls;
-use model::{ApiError, FaultyLink};
+use model::{ApiError, ClusterAction, FaultyLink};
 use view_model::map::sides::{links_to_cut_off, links_to_join};
 
 /// From this many nodes, dropping one on another cuts both off. Of fewer nodes, cutting two off is the same as cutting off the third.
@@ -33,7 +33,7 @@ impl Controls {
 
     /// Its sentence is empty, because the map and *What happened* show the change.
     pub async fn change_links(self, links: Vec<FaultyLink>) -> Result<String, ApiError> {
-        self.client.cluster().control()?.links.set(links).await?;
+        self.client.act(ClusterAction::Links(links)).await?;
         Ok(String::new())
     }
 }

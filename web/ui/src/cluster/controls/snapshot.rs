@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use super::Controls;
 use crate::widgets::action::{FollowUp, Said};
-use model::{ApiError, Change, NodeStatus};
-use tab::control::snapshots::TIMEOUT_MS;
+use model::{ApiError, Change, ClusterAction, NodeStatus};
 use view_model::nodes::menu::compaction;
 use view_model::results::Input;
 
@@ -21,7 +20,11 @@ impl Controls {
                 .unwrap_or_else(|| NodeStatus::unknown(id))
         };
         let before = status();
-        let index = cluster.control()?.snapshots.take(id, TIMEOUT_MS).await?;
+        let index = self
+            .client
+            .act(ClusterAction::Snapshot(id))
+            .await?
+            .number()?;
         cluster.kind.refresh().await?;
         let first = status().first_index;
         // The index is only in the row, which has a time. A sentence with it could end up beside a later snapshot.
@@ -52,11 +55,9 @@ impl Controls {
     pub(super) async fn snapshot_and_compact(self, id: u64) -> Result<Said, ApiError> {
         let index = self
             .client
-            .cluster()
-            .control()?
-            .snapshots
-            .take(id, TIMEOUT_MS)
-            .await?;
+            .act(ClusterAction::Snapshot(id))
+            .await?
+            .number()?;
         self.results.send(Input::SnapshotTaken { node: id, index });
         self.compact().await
     }

@@ -19,7 +19,7 @@ use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::size::size_of;
 use crate::widgets::styled::Styled;
 use model::experiments::write_rate::WriteRate;
-use model::label;
+use model::{ClusterAction, label};
 use view_model::time_bar::axis::{Span, Zoom};
 
 /// What a timeline draws from. Cheap to copy.
@@ -128,9 +128,9 @@ fn NoWrites(sources: Sources, action: ActionStatus) -> impl IntoView {
             return load_form.open();
         }
         action.run(async move {
-            let counter = client.cluster().control()?.counter;
-            counter.set_rate(WriteRate::Fast);
-            counter.switch(true).await?;
+            client
+                .act(ClusterAction::KeepWriting(Some(WriteRate::Fast)))
+                .await?;
             Ok(String::new())
         });
     };

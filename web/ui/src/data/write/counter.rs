@@ -8,7 +8,7 @@ use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use model::experiments::ledger::{Ledger, Outcome};
 use model::experiments::write_rate::WriteRate;
-use model::label;
+use model::{ClusterAction, label};
 use view_model::counter::{Doubt, Verdict, bars, details, remark, total};
 use view_model::summary::{Help, Summary};
 
@@ -18,15 +18,14 @@ pub fn Counter(
     shown: Shown,
     ledger: RwSignal<Ledger>,
     summary: Memo<Summary>,
-    /// Without it, the counter offers no choice of a rate.
-    #[prop(optional)]
-    rate: Option<RwSignal<WriteRate>>,
+    #[prop(optional)] offers_rates: bool,
 ) -> impl IntoView {
     let action = ActionStatus::passing();
     let is_on = Memo::new(move |_| ledger.read().is_on);
     let switch = move |is_on| {
         action.run(async move {
-            client.cluster().control()?.counter.switch(is_on).await?;
+            let switching = client.cluster().control()?.counter.switching(is_on);
+            client.act(switching).await?;
             Ok(String::new())
         })
     };
@@ -85,7 +84,7 @@ pub fn Counter(
             >
                 {label!(keep_writing)}
             </button>
-            {move || rate.filter(|_| is_on.get()).map(|rate| view! { <Rate client rate /> })}
+            {move || (offers_rates && is_on.get()).then(|| view! { <Rate client ledger action /> })}
             <Show when=move || { is_on.get() || !ledger.read().periods.is_empty() || ledger.read().saved > 0 }>
                 <button
                     class=move || format!("bare total {}", tone())
@@ -101,7 +100,7 @@ pub fn Counter(
                 <p class="seconds" aria-hidden="true">
                     {move || bars(&ledger.read()).into_iter().map(bar).collect_view()}
                 </p>
-                <p class="wait">{move || remark(&ledger.read(), rate.get().unwrap_or_default(), browser::clock::wall_ms())}</p>
+                <p class="wait">{move || remark(&ledger.read(), ledger.read().rate, browser::clock::wall_ms())}</p>
                 <p class="explained" data-testid="counter-details" hidden=move || !is_explained.get()>
                     {move || is_explained.get().then(|| details(&ledger.read()))}
                 </p>
@@ -113,18 +112,22 @@ pub fn Counter(
 
 /// The last choice leads to the load generator, which writes far faster.
 #[component]
-fn Rate(client: Client, rate: RwSignal<WriteRate>) -> impl IntoView {
+fn Rate(client: Client, ledger: RwSignal<Ledger>, action: ActionStatus) -> impl IntoView {
+    let (rate, shows_rate_again) = (Memo::new(move |_| ledger.read().rate), Trigger::new());
     let load_form = LoadForm::get();
     let choose = move |event| {
         let value = event_target_value(&event);
         let chosen = WriteRate::ALL
             .into_iter()
             .find(|rate| rate.per_second().to_string() == value);
-        match chosen.zip(client.cluster().kind.control()) {
-            Some((chosen, control)) => control.counter.set_rate(chosen),
+        match chosen {
+            Some(_) => action.run_anyway(async move {
+                let switched = client.act(ClusterAction::KeepWriting(chosen)).await;
+                shows_rate_again.notify();
+                switched.map(|_| String::new())
+            }),
             None => {
-                // The field shows the rate in force again.
-                rate.notify();
+                shows_rate_again.notify();
                 load_form.open();
             }
         }
@@ -136,7 +139,10 @@ fn Rate(client: Client, rate: RwSignal<WriteRate>) -> impl IntoView {
         <select
             aria-label="Rate of writes"
             data-testid="write-rate"
-            prop:value=move || rate.get().per_second().to_string()
+            prop:value=move || {
+                shows_rate_again.track();
+                rate.get().per_second().to_string()
+            }
             on:change=choose
         >
             {WriteRate::ALL.map(option)}

@@ -18,11 +18,11 @@ use crate::state::live::{Client, Live};
 use crate::state::load_form::LoadForm;
 use crate::state::navigation::Navigation;
 use crate::widgets::action::ActionStatus;
+use model::Faults;
 use model::api::speed;
 use model::experiments::fault::Fault;
 use model::experiments::ledger::Ledger;
 use model::experiments::measure::plan::{Plan, Question};
-use model::experiments::measure::repairs::Repairs;
 use model::experiments::set_up::SetUp;
 use tab::measure::Progress;
 use view_model::measure::{repairs, words};
@@ -37,7 +37,7 @@ pub struct Measuring {
     navigation: Navigation,
     progress: RwSignal<Option<Progress>>,
     /// What a measurement would repair if it started now.
-    needed_repairs: Memo<Repairs>,
+    needed_repairs: Memo<Faults>,
     set_up: RwSignal<SetUp>,
     /// The question that is being answered.
     question: RwSignal<Option<(Question, Fault)>>,
@@ -66,9 +66,9 @@ impl Measuring {
                 .iter()
                 .any(|activity| activity.kind.is_exclusive())
             {
-                return Repairs::default();
+                return Faults::default();
             }
-            Repairs::find(&live.status_with_wiped(), &live.faults.read())
+            Faults::new(&live.status_with_wiped(), &live.faults.read(), &[]).without_slow_links()
         });
         Self {
             client,

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use crate::state::live::Client;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use model::{ApiError, Status};
+use model::{ApiError, ClusterAction, Status};
 use tab::kinds::room::server::{Device, Room};
 use tab::kinds::room::teacher::Skipped;
 
@@ -151,12 +151,7 @@ fn Row(
         let id = seat.id;
         let promote = move |_| {
             action.run(async move {
-                client
-                    .cluster()
-                    .control()?
-                    .members
-                    .change(model::cluster::membership::Goal::Promote(id))
-                    .await?;
+                client.act(ClusterAction::Promote(id)).await?;
                 Ok(format!("Node {id} became a voter."))
             });
         };

@@ -18,12 +18,12 @@ use browser::clock;
 use model::api::notice::Notice;
 use model::archive::ArchiveStatus;
 use model::experiments::ledger::Ledger;
-use model::experiments::write_rate::WriteRate;
 use model::recording::message::Message;
 use model::recording::point::Ending;
 use model::recording::telemetry::Timer;
 use model::worker::inside::DiskPage;
 use tab::Cluster;
+use tab::control::act::Answer;
 use tab::control::endurance::Board;
 use tab::kinds::facts::NodeFacts;
 use tab::measure::Progress;
@@ -36,7 +36,7 @@ use model::protocol::simulated::{Moment, ToSimulation};
 use model::settings::Settings;
 use model::settings::activity::Activity;
 use model::settings::layers::Differences;
-use model::{Event, FaultyLink, NodeStatus, Status, Work};
+use model::{Actor, ApiError, ClusterAction, Event, FaultyLink, NodeStatus, Status, Work};
 use view_model::history::moment::PRESENT;
 use view_model::history::pace::Pace;
 use view_model::history::{History, events};
@@ -53,6 +53,11 @@ impl Client {
 
     pub fn cluster(self) -> Cluster {
         self.0.get_value()
+    }
+
+    /// Carries out an action of the visitor.
+    pub async fn act(self, action: ClusterAction) -> Result<Answer, ApiError> {
+        self.cluster().control()?.act(Actor::Visitor, action).await
     }
 
     /// What this kind of cluster offers.
@@ -107,7 +112,6 @@ pub struct Live {
     pub pace: RwSignal<Pace>,
     /// That of *Keep writing*.
     pub ledger: RwSignal<Ledger>,
-    pub write_rate: RwSignal<WriteRate>,
     /// The archive's status and its newest rows, if the cluster has one.
     pub archive: RwSignal<Option<ArchiveStatus>>,
     pub archive_rows: RwSignal<Option<DiskPage>>,
@@ -153,7 +157,6 @@ impl Live {
             virtual_time: VirtualTime(RwSignal::new(cluster.time.moment())),
             pace: RwSignal::default(),
             ledger: RwSignal::default(),
-            write_rate: RwSignal::default(),
             archive: RwSignal::default(),
             archive_rows: RwSignal::default(),
             endurance: RwSignal::default(),

@@ -86,7 +86,6 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
             model::Update::Ledger => {
                 if let Some(control) = updates.cluster.kind.control() {
                     live.ledger.set(control.counter.ledger());
-                    set_if_changed(live.write_rate, control.counter.rate());
                 }
             }
             model::Update::Archive => set_if_changed(

@@ -1,0 +1,7 @@
+//! The one account of an experiment that all tabs share: what was done to the cluster, and what that cost.
+//!
+//! - [`action`]: what somebody can do to a cluster
+//! - [`faults`]: what is wrong with it, and which actions cause or repair that
+
+pub mod action;
+pub mod faults;
