@@ -23,6 +23,8 @@ const SLEEP_MIN_MS: f64 = 1_000.0;
 thread_local! {
     /// How far the monotonic clock is behind the wall clock because the computer slept.
     static ASLEEP_MS: Cell<f64> = const { Cell::new(0.0) };
+    /// What [`recording_ms`] adds to [`ticking_ms`]. It never shrinks.
+    static RECORDING_OFFSET_MS: Cell<f64> = const { Cell::new(0.0) };
     /// The time of a simulated cluster.
     static VIRTUAL_MS: Cell<Option<f64>> = const { Cell::new(None) };
     /// Every supported browser has one. Looked up only once, because clocks are read several times per call.
@@ -50,6 +52,24 @@ pub fn wall_ms() -> f64 {
 /// times that the views show.
 pub fn cluster_ms() -> f64 {
     simulated_ms().unwrap_or_else(wall_ms)
+}
+
+/// Like [`cluster_ms`], but it goes on if the wall clock is set back, as the times of recorded events do. It counts eighths of
+/// a millisecond, which survive being written as decimals.
+pub fn recording_ms() -> f64 {
+    simulated_ms().unwrap_or_else(|| {
+        let ticking_ms = ticking_ms();
+        RECORDING_OFFSET_MS.update(|offset_ms| offset_ms.max(wall_ms() - ticking_ms));
+        ((ticking_ms + RECORDING_OFFSET_MS.get()) * 8.0).floor() / 8.0
+    })
+}
+
+/// Sets [`recording_ms`] forward to the time of another tab, if that is clearly later.
+pub fn advance_recording_to(at_ms: f64) {
+    let behind_ms = at_ms - recording_ms();
+    if behind_ms >= SLEEP_MIN_MS {
+        RECORDING_OFFSET_MS.update(|offset_ms| offset_ms + behind_ms);
+    }
 }
 
 /// The time of the simulated cluster, if the page has one.

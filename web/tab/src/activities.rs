@@ -17,6 +17,7 @@ use crate::page::experiment_note::unfinished_experiment;
 use crate::state::PageState;
 use browser::clock::{cluster_ms, wall_ms, within};
 use browser::lock::{self, Held, LockState, Mode};
+use model::account::list::Deed;
 use model::api::speed::Disturbance;
 use model::protocol::names::{self, TabId};
 use model::settings::activity::{Activity, ActivityId, Kind};
@@ -105,6 +106,9 @@ impl Activities {
                 .begin(wall_ms(), &self.tab(), kind, &lock_holders);
         let lock = self.hold_lock(&activity).await?;
         let id = activity.id.clone();
+        if let Some(control) = self.control.filter(|_| activity.kind.is_load()) {
+            control.record(Deed::Load);
+        }
         self.publish(Message::Activity(activity));
         Ok(Guard {
             activities: self,

@@ -189,6 +189,7 @@ impl Due {
             | Update::Rows
             | Update::Endurance
             | Update::Heartbeat(_)
+            | Update::Acted(_)
             | Update::Write(_)
             | Update::Moment
             | Update::Jumped { .. }

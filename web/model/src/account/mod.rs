@@ -2,6 +2,8 @@
 //!
 //! - [`action`]: what somebody can do to a cluster
 //! - [`faults`]: what is wrong with it, and which actions cause or repair that
+//! - [`list`]: what was done, in any tab
 
 pub mod action;
 pub mod faults;
+pub mod list;

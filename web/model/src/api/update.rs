@@ -1,6 +1,7 @@
 //! What views are told when something changes.
 
 use crate::Status;
+use crate::account::list::Done;
 use crate::api::speed::{Figures, Load};
 use crate::protocol::names::TabId;
 use crate::recording::event::Event;
@@ -32,6 +33,8 @@ pub enum Update {
         write: bool,
         latency_ms: f64,
     },
+    /// Something was done to the cluster, in any tab.
+    Acted(Box<Done>),
     Write(WriteEvent),
     /// Simulated time has moved.
     Moment,

@@ -7,6 +7,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::ApiError;
+use crate::account::list::Done;
 use crate::api::faults::{DiskFault, FaultyLink};
 use crate::api::status::NodeStatus;
 use crate::archive::{ArchiveStatus, RestoreStatus};
@@ -182,7 +183,7 @@ pub struct TabEnvelope {
 }
 
 /// The version of the messages between tabs. `tests/core/protocol.rs` fails if they change and this doesn't.
-pub const TAB_PROTOCOL: u32 = 25;
+pub const TAB_PROTOCOL: u32 = 26;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum TabMessage {
@@ -248,6 +249,8 @@ pub enum TabMessage {
     Restore(RestoreStatus),
     /// The ledger of *Keep writing* has changed.
     Ledger(Ledger),
+    /// An action has begun or ended in the sender, or the sender has noticed what the browser did.
+    Acted(Box<Done>),
     /// All data of this node was deleted.
     Wiped { node: u64, at_ms: f64 },
     /// To the tab that runs this epoch of `node`. It must answer within `timeout_ms`. Without an epoch, a tab first sends an

@@ -47,6 +47,10 @@ impl Kind {
         matches!(self, Self::Measurement { .. })
     }
 
+    pub fn is_load(&self) -> bool {
+        matches!(self, Self::Load | Self::SpeedTest)
+    }
+
     /// At most one such activity runs, because it sets conditions and causes faults.
     pub fn is_exclusive(&self) -> bool {
         matches!(self, Self::Measurement { .. } | Self::Experiment { .. })

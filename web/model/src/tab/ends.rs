@@ -9,6 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::{Action, Kind, Lock, Locks, Tab, Timer};
+use crate::account::list::Deed;
 use crate::api::notice::Cause;
 use crate::cluster::revival;
 use crate::protocol::messages::{End, TabMessage};
@@ -414,6 +415,13 @@ impl Tab {
         let point = Point::new(end.at_ms, node, end.epoch, What::Ended(end.ending));
         self.act(Action::Publish(Update::Died));
         self.act(Action::Publish(Update::Points(vec![point])));
+        // A room can't tell a device's end from that of a single worker.
+        if end.ending == Ending::TabClosed
+            || (self.kind, end.ending) == (Kind::Room, Ending::Unknown)
+        {
+            let epoch = end.epoch;
+            self.act(Action::Noticed(Deed::TabEnded { node, epoch }));
+        }
         if self.epoch_of_worker(node) == Some(end.epoch) {
             self.expect_last_message(node);
         }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::account::list::Deed;
 use crate::api::notice::Cause;
 use crate::cluster::state::{ClusterRecord, ClusterState};
 use crate::protocol::messages::{FromWorker, NodeCall, Reply, TabMessage, ToWorker};
@@ -139,6 +140,8 @@ pub enum Action {
     Publish(Update),
     /// Add an event to this tab's list.
     Log(crate::Event),
+    /// Add this to the list of what was done, in all tabs.
+    Noticed(Deed),
     Notice(Cause, String),
     /// A node now runs in this tab.
     Started(u64),

@@ -1,6 +1,7 @@
 //! Follows this tab's workers, from their first message to their end. Each has one node.
 
 use super::{Action, Kind, Setup, Tab, Timer, WorkerId};
+use crate::account::list::Deed;
 use crate::cluster::revival;
 use crate::protocol::messages::{
     Assignment, CommandResult, End, FromWorker, NodeCall, Reply, START_CALL, TabMessage, ToWorker,
@@ -138,6 +139,7 @@ impl Tab {
                 let epoch = self.epoch_of_worker(node);
                 self.end_worker(node, Ending::Unknown, None);
                 self.report(node, Occurrence::Overslept { ms, epoch }, at_ms);
+                self.act(Action::Noticed(Deed::Frozen { node }));
                 self.reopen(node);
             }
             // Only a spare sends this.
@@ -160,6 +162,7 @@ impl Tab {
         self.cluster.on_started(node);
         self.expect_last_message(node);
         self.act(Action::Started(node));
+        self.act(Action::Noticed(Deed::Started { node, epoch }));
         self.give_worker_reply(id, Some(START_CALL), &Ok(CommandResult::Nothing));
         self.has_changed = true;
     }
@@ -215,6 +218,7 @@ impl Tab {
         self.end_worker(node, Ending::Stopped, None);
         if shutdown.is_move {
             self.report(node, Occurrence::HandedOver, shutdown.asked_ms);
+            self.act(Action::Noticed(Deed::Moved { node }));
             self.await_next_host(node, epoch);
         } else if shutdown.was_leader {
             // A leader's shutdown takes effect when it passes on the lead, however long its disk delays the end.

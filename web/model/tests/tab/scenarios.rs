@@ -1,5 +1,6 @@
 //! Races that once went wrong, each as a short story.
 
+use model::account::list::Deed;
 use model::protocol::messages::{FromWorker, NodeCall};
 use model::recording::event::EventCode;
 use model::settings::{Hosting, Revive};
@@ -290,4 +291,21 @@ fn too_many_open_commands_are_refused() {
         Code::Busy
     );
     assert!(world.answer(numbers[0]).is_ok());
+}
+
+#[test]
+fn a_closed_tab_enters_the_list_of_what_was_done_and_a_crash_does_not() {
+    for is_killed in [false, true] {
+        play(Revive::Manual, |world| {
+            world.ask(B, call(3, NodeCall::Crash)).unwrap();
+            world.close(A, is_killed);
+            world.run_for(500);
+            world.ask(B, Command::Start(1)).unwrap();
+            let ended = |node| Deed::TabEnded { node, epoch: 1 };
+            assert_eq!(
+                world.noticed[&B],
+                [ended(1), ended(2), Deed::Started { node: 1, epoch: 2 }]
+            );
+        });
+    }
 }

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use model::account::list::Deed;
 use model::cluster::state::ClusterRecord;
 use model::protocol::messages::{CommandResult, FromWorker, Reply, TabMessage, ToWorker};
 use model::settings::{Hosting, Revive, Settings};
@@ -67,6 +68,8 @@ pub struct World {
     pub answers: BTreeMap<u64, Reply>,
     /// The rows of each page's list of events.
     pub lists: BTreeMap<PageId, Vec<model::Event>>,
+    /// What each page has noticed the browser do.
+    pub noticed: BTreeMap<PageId, Vec<Deed>>,
     /// How many deliveries of a hundred are slow.
     pub slow_percent: u8,
     /// What has happened, for the report of a failure.
@@ -104,6 +107,7 @@ impl World {
             rules: Rules::default(),
             answers: BTreeMap::new(),
             lists: BTreeMap::new(),
+            noticed: BTreeMap::new(),
             slow_percent: 0,
             steps: Vec::new(),
             counts: BTreeMap::new(),
@@ -466,6 +470,7 @@ impl World {
                 }
                 Action::ClearTimer(timer) => _ = timers.remove(&timer),
                 Action::Answer(number, reply) => _ = self.answers.insert(number, reply),
+                Action::Noticed(deed) => self.noticed.entry(id).or_default().push(deed),
                 Action::Log(event) => self.lists.entry(id).or_default().push(event),
                 _ => {}
             }

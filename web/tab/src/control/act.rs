@@ -1,13 +1,18 @@
-//! Carries out each [`ClusterAction`], whoever has asked for it.
+//! Carries out each [`ClusterAction`], whoever has asked for it, and tells all tabs what was done.
 
 use std::mem::discriminant;
 
 use futures_util::future::{LocalBoxFuture, join_all};
 
 use super::{Control, snapshots};
+use browser::clock::recording_ms;
+use browser::random::random_number;
+use model::account::list::{Deed, Done, Outcome, Situation};
 use model::archive::RestoreStatus;
 use model::cluster::membership::Goal;
-use model::{Actor, ApiError, ClusterAction, Code, Continued, Faults};
+use model::protocol::messages::TabMessage;
+use model::settings::activity::Kind;
+use model::{Actor, ApiError, ClusterAction, Code, Continued, Faults, Update};
 
 /// What an action has produced.
 #[derive(Debug)]
@@ -53,8 +58,23 @@ impl Control {
     ) -> LocalBoxFuture<'static, Result<Answer, ApiError>> {
         // Without the box, each caller's future would be as large as all actions together.
         Box::pin(async move {
-            _ = by;
-            self.carry_out(action, timeout_ms).await
+            self.peers.connected().await?;
+            let asked = |outcome| Deed::Asked {
+                by,
+                action: action.clone(),
+                outcome,
+            };
+            // The action may end this tab, so the others hear of it first.
+            let mut done = self.record(asked(Outcome::Pending));
+            let result = self.carry_out(action.clone(), timeout_ms).await;
+            done.deed = asked(match &result {
+                Ok(answer) => Outcome::Succeeded {
+                    node: answer.node(),
+                },
+                Err(error) => Outcome::of_error(error.code),
+            });
+            self.announce(done);
+            result
         })
     }
 
@@ -89,6 +109,38 @@ impl Control {
     pub fn faults(&self) -> Faults {
         let links = self.peers.links.borrow().faults();
         Faults::new(&self.status(), &links, &self.peers.state().record.stopped)
+    }
+
+    /// The cluster as it is now. A node that is being started doesn't count as down.
+    pub fn situation(&self) -> Situation {
+        let mut faults = self.faults();
+        self.starting().into_iter().for_each(|id| faults.forget(id));
+        let layers = self.peers.page.layers();
+        let kinds = || layers.activities().iter().map(|activity| &activity.kind);
+        Situation {
+            writes: self.counter.is_on().then(|| self.counter.rate()),
+            is_guided: kinds().any(Kind::is_exclusive),
+            has_load: kinds().any(Kind::is_load),
+            ..Situation::new(&self.status(), faults, &layers.own())
+        }
+    }
+
+    /// Adds an entry to the list of what was done, in all tabs.
+    pub(crate) fn record(&self, deed: Deed) -> Done {
+        let done = Done {
+            id: random_number() as u32,
+            at_ms: recording_ms(),
+            deed,
+            situation: self.situation(),
+        };
+        self.announce(done.clone());
+        done
+    }
+
+    fn announce(&self, done: Done) {
+        let done = Box::new(done);
+        self.peers.send(TabMessage::Acted(done.clone()));
+        self.peers.page.updates.publish(Update::Acted(done));
     }
 
     async fn carry_out(

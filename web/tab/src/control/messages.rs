@@ -2,6 +2,7 @@
 
 use super::Control;
 use crate::tabs::tab_name;
+use browser::clock::advance_recording_to;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::{self, TabId};
 use model::recording::event::Occurrence;
@@ -44,6 +45,10 @@ impl Control {
                 }
                 peers.page.events.add(Event::of(node, term, at_ms, &what))
             }
+            TabMessage::Acted(done) => {
+                self.follow_clock(done.at_ms);
+                peers.page.updates.publish(Update::Acted(done));
+            }
             TabMessage::Heartbeat(sample) => peers.page.updates.publish(Update::Heartbeat(sample)),
             TabMessage::Close { tab } => {
                 if peers.connection().is_some_and(|it| it.tabs.tab == tab) {
@@ -72,6 +77,13 @@ impl Control {
             TabMessage::Restore(status) => self.archive.on_progress(status),
             TabMessage::Links(links) => self.links.merge(links),
             TabMessage::Settings(message) => self.settings.on_message(message),
+        }
+    }
+
+    /// If the wall clock was set back, a newer tab would otherwise be behind the older ones. A room has a clock of its own.
+    fn follow_clock(&self, at_ms: f64) {
+        if self.peers.page.capabilities.disks {
+            advance_recording_to(at_ms);
         }
     }
 }

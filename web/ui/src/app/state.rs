@@ -67,7 +67,7 @@ impl AppState {
         Navigation::provide(client, live, player, guide.lesson());
         // Without trials, *Measure* has nothing else to show.
         LoadForm::provide(!client.capabilities().disks);
-        Sharing::provide(client, live, reports, player, controls.results);
+        Sharing::provide(client, player, controls.results);
         Repeating::provide(client);
         let has_no_cluster = RwSignal::new(false);
         spawn_local(async move {

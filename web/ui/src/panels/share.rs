@@ -5,14 +5,14 @@ use leptos::prelude::*;
 use leptos::web_sys::{HtmlElement, MouseEvent};
 
 use super::copy_link::{about_link, copy_or_ask, copy_text, local_note};
-use crate::state::live::{Client, Live, Reports};
+use crate::state::live::Client;
 use crate::state::navigation::Navigation;
 use crate::state::results::Results;
 use crate::state::shown::player::Player;
 use crate::widgets::action::{ActionMessage, ActionStatus, Said};
 use crate::widgets::save;
 use crate::widgets::time::{date_and_zone, time_of_day};
-use browser::clock::{cluster_ms, wall_ms};
+use browser::clock::{recording_ms, wall_ms};
 use browser::engine::user_agent;
 use model::ApiError;
 use model::settings::Engine;
@@ -20,7 +20,6 @@ use tab::page::{address, files};
 use view_model::navigation::control::Control;
 use view_model::navigation::open::Menu;
 use view_model::repeat::capture::Capture;
-use view_model::repeat::journal::{Entry, Journal};
 use view_model::repeat::words;
 use view_model::results::conditions::{browser_name, build_name};
 use view_model::results::markdown::markdown;
@@ -31,23 +30,14 @@ pub struct Sharing {
     client: Client,
     player: Player,
     results: Results,
-    journal: StoredValue<Journal>,
 }
 
 impl Sharing {
-    pub fn provide(client: Client, live: Live, reports: Reports, player: Player, results: Results) {
-        let journal = StoredValue::new(Journal::default());
-        let is_writing = Memo::new(move |_| live.ledger.read().is_on);
-        Effect::new(move |_| {
-            let writes = is_writing.get().then(|| live.ledger.read().rate);
-            let entry = Entry::new(writes, reports.activities.read().iter().map(|it| &it.kind));
-            journal.write_value().note(cluster_ms(), entry);
-        });
+    pub fn provide(client: Client, player: Player, results: Results) {
         provide_context(Self {
             client,
             player,
             results,
-            journal,
         });
     }
 
@@ -55,18 +45,22 @@ impl Sharing {
         self.client.cluster().page.settings().engine
     }
 
-    fn capture(self) -> Capture {
-        let settings = self.client.cluster().page.layers().own();
-        let (rows, journal) = (self.results.rows.read(), self.journal.read_value());
-        self.player
-            .live_history(|history| Capture::new(&rows, history, &journal, &settings, cluster_ms()))
+    fn capture(self) -> Result<Capture, ApiError> {
+        let cluster = self.client.cluster();
+        let (now, settings) = (cluster.control()?.situation(), cluster.page.layers().own());
+        // The rows change when something is done.
+        self.results.rows.track();
+        let span = self.results.began_ms()..recording_ms();
+        Ok(self
+            .player
+            .live_history(|history| Capture::new(&history.actions, span, &now, &settings)))
     }
 
     async fn link(self) -> Result<String, ApiError> {
         if self.engine() == Engine::Simulated {
             return self.client.cluster().kind.link(None).await;
         }
-        let rest = untrack(|| self.capture()).plan.link().map_err(|why| {
+        let rest = untrack(|| self.capture())?.plan.link().map_err(|why| {
             ApiError::bad_argument(format!(
                 "This experiment doesn't fit into a link. {why} Press “{}”, and do a shorter one.",
                 model::label!(clear)
@@ -181,7 +175,8 @@ pub fn ShareItems(
     let offers_link = about.is_some();
     let remarks = Memo::new(move |_| {
         let has_plan = is_shown.get() && engine == Engine::Tabs;
-        has_plan.then(|| words::remarks(&sharing.capture()).join(" "))
+        let capture = has_plan.then(|| sharing.capture())?.ok()?;
+        Some(words::remarks(&capture).join(" "))
     });
     let copy_link = move |_| {
         refused.set(None);

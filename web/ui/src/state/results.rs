@@ -10,7 +10,7 @@ use crate::state::live::{Client, Live};
 use crate::state::shown::player::Player;
 use crate::state::unanswered::UnansweredWrites;
 use crate::widgets::signal::set_if_changed;
-use browser::clock::cluster_ms;
+use browser::clock::{cluster_ms, recording_ms};
 use model::settings::activity::{Activity, ActivityId, Kind};
 use model::{Event, Update};
 use tab::Cluster;
@@ -109,7 +109,11 @@ impl Results {
     }
 
     pub fn send(self, input: Input) {
-        self.send_at(cluster_ms(), input);
+        self.send_at(recording_ms(), input);
+    }
+
+    pub fn began_ms(self) -> f64 {
+        self.machine.read_value().began_ms()
     }
 
     /// A node that restarts causes an input that repeats the settings. Drawing its crash then would delay its recovery.

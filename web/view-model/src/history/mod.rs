@@ -32,6 +32,7 @@ use self::rates::Rates;
 use self::readings::Readings;
 use self::writes::WriteSeries;
 use model::Event;
+use model::account::list::ActionList;
 use model::recording::point::{Point, What};
 use model::{FaultyLink, NodeStatus, Role, Status};
 
@@ -116,6 +117,7 @@ pub struct History {
     pub previews: Previews,
     pub rates: Rates,
     pub writes: WriteSeries,
+    pub actions: ActionList,
     /// The marks that come from events. [`History::all_marks`] adds those of the points.
     pub marks: Marks,
     /// The keys and their values.
@@ -234,6 +236,7 @@ impl History {
         }
         self.rates.rewind(to_ms);
         self.writes.rewind(to_ms);
+        self.actions.rewind(to_ms);
         self.marks.rewind(to_ms);
         self.readings.rewind(to_ms);
     }

@@ -10,7 +10,7 @@ use model::experiments::repeat::{Node, Ways};
 const SIDES_MEMBERS_MAX: usize = 10;
 
 /// The fault of each direction that has one.
-pub(super) type Faults = BTreeMap<Way, LinkFault>;
+pub(super) type LinkFaults = BTreeMap<Way, LinkFault>;
 
 /// Directions that all get the same fault. An empty list stands for the rest, as in [`Ways`].
 pub(super) struct Group {
@@ -43,8 +43,8 @@ impl Group {
 }
 
 /// Groups whose faults turn `before` into `after`.
-pub(super) fn groups(before: &Faults, after: &Faults, members: &[u64]) -> Vec<Group> {
-    let fault = |faults: &Faults, way: &Way| faults.get(way).copied().unwrap_or_default();
+pub(super) fn groups(before: &LinkFaults, after: &LinkFaults, members: &[u64]) -> Vec<Group> {
+    let fault = |faults: &LinkFaults, way: &Way| faults.get(way).copied().unwrap_or_default();
     let all = members
         .iter()
         .flat_map(|from| members.iter().map(|to| (*from, *to)));

@@ -1,137 +1,95 @@
-//! Does something to a cluster, and checks the link that the list's rows give.
+//! Does something to a cluster, and checks the link that the list of actions gives.
 
-use std::sync::Arc;
-
-use tabraft::node::facts::CampaignCause;
 use tabraft::sim::flapping::Flapping;
 
 use super::capture::{Capture, Remark};
-use super::journal::{Entry, Journal};
-use super::links::{Faults, groups};
+use super::links::{LinkFaults, groups};
 use super::words;
-use crate::replay::tests::Script;
-use crate::results::{Input, Results};
-use crate::write_result::{RequestKind, UnansweredWrite};
+use model::ClusterAction::*;
+use model::account::list::{ActionList, DONE_MAX, Deed, Done, Outcome, Situation};
 use model::experiments::repeat::{Node, Plan, Progress};
 use model::experiments::write_rate::WriteRate;
-use model::recording::event::Occurrence;
-use model::recording::message::CLIENT;
-use model::recording::point::{Detail, Ending, What};
 use model::settings::Settings;
-use model::{Change, DiskFault, FaultyLink, LinkFault, Role, State};
+use model::{Actor, Change, ClusterAction, DiskFault, FaultyLink, LinkFault};
 
-/// Three nodes, of which node 1 leads in term 2, and a tab that watches them.
+/// A tab of a cluster whose node 1 leads. A test keeps `now` up to date as far as it matters.
 struct Tab {
-    script: Script,
-    results: Results,
-    journal: Journal,
-    settings: Settings,
+    list: ActionList,
+    now: Situation,
+    began_ms: f64,
+    now_ms: f64,
 }
 
 impl Tab {
-    fn new() -> Self {
+    fn new(voters: u64) -> Self {
+        let now = Situation {
+            leader: 1,
+            voters: (1..=voters).collect(),
+            ..Situation::default()
+        };
+        Self {
+            list: ActionList::default(),
+            now,
+            began_ms: 1e6,
+            now_ms: 1e6 + 20_000.0,
+        }
+    }
+
+    fn wait(&mut self, seconds: f64) -> &mut Self {
+        self.now_ms += seconds * 1_000.0;
+        self
+    }
+
+    fn clear(&mut self) {
+        self.began_ms = self.wait(0.001).now_ms;
+    }
+
+    fn note(&mut self, deed: Deed) -> &mut Self {
+        self.now_ms += 1.0;
+        let situation = self.now.clone();
+        self.list.add(Done {
+            id: 7,
+            at_ms: self.now_ms,
+            deed,
+            situation,
+        });
+        self
+    }
+
+    fn ask(&mut self, action: ClusterAction, outcome: Outcome) -> &mut Self {
+        self.note(Deed::Asked {
+            by: Actor::Visitor,
+            action,
+            outcome,
+        })
+    }
+
+    fn act(&mut self, action: ClusterAction) -> &mut Self {
+        self.ask(action.clone(), Outcome::Succeeded { node: None });
+        match action {
+            Configure(change) => self.now.settings = self.now.settings.clone().then(change),
+            KeepWriting(rate) => self.now.writes = rate,
+            _ => {}
+        }
+        self
+    }
+
+    /// Changes the members. `node` is the one that the change is about.
+    fn change(&mut self, action: ClusterAction, node: u64, voters: &[u64], learners: &[u64]) {
+        self.ask(action, Outcome::Succeeded { node: Some(node) });
+        (self.now.voters, self.now.learners) = (voters.to_vec(), learners.to_vec());
+    }
+
+    fn configure(&mut self, name: &str, value: &str) {
+        self.act(Configure(Change::of(&[(name, value)])));
+    }
+
+    fn capture(&self) -> Capture {
         let settings = Settings {
             cluster: "secret".to_owned(),
             ..Settings::default()
         };
-        let mut tab = Self {
-            script: Script::new(),
-            results: Results::new(Some(Arc::new(settings.clone()))),
-            journal: Journal::default(),
-            settings,
-        };
-        tab.send(Input::Joined);
-        tab.wait(20.0);
-        tab
-    }
-
-    fn wait(&mut self, seconds: f64) -> &mut Self {
-        self.script.now_ms += seconds * 1_000.0;
-        let (now_ms, history) = (self.script.now_ms, &mut self.script.history);
-        history.samples.back_mut().unwrap().until_ms = now_ms;
-        self
-    }
-
-    fn send(&mut self, input: Input) {
-        self.script.now_ms += 1.0;
-        self.results
-            .handle(self.script.now_ms, input, &self.script.history);
-    }
-
-    fn occur(&mut self, node: u64, what: Occurrence) {
-        self.send(Input::Occurred(node, Arc::new(what)));
-    }
-
-    fn note(&mut self, writes: Option<WriteRate>, has_lesson: bool) {
-        self.script.now_ms += 1.0;
-        let entry = Entry {
-            writes,
-            has_lesson,
-            has_load: false,
-        };
-        self.journal.note(self.script.now_ms, entry);
-    }
-
-    fn configure(&mut self, name: &str, value: &str) {
-        self.settings = self
-            .settings
-            .changed(&Change::of(&[(name, value)]))
-            .unwrap();
-        self.send(Input::Settings {
-            settings: Arc::new(self.settings.clone()),
-            experiment: None,
-        });
-    }
-
-    fn end(&mut self, node: u64, how: Ending) {
-        self.script.add(node, What::Ended(how), |_| {});
-    }
-
-    fn restart(&mut self, node: u64) {
-        self.script
-            .add(node, What::Started, |it| it.role = Role::Follower);
-    }
-
-    fn set_links(&mut self, links: Vec<FaultyLink>) {
-        self.script.add(CLIENT, What::Links(links), |_| {});
-    }
-
-    /// Node 2 wins term 3.
-    fn elect(&mut self, cause: CampaignCause) {
-        self.script.detail = Some(Detail::Campaign(cause));
-        self.script.elect(3);
-    }
-
-    fn set_members(&mut self, index: u64, voters: &[u64], learners: &[u64]) {
-        let (voters, learners, outgoing) = (voters.to_vec(), learners.to_vec(), Vec::new());
-        self.occur(
-            1,
-            Occurrence::Members {
-                index,
-                voters,
-                learners,
-                outgoing,
-            },
-        );
-    }
-
-    fn update(&mut self) {
-        let changed_ms = self.script.history.points.take_changed_ms();
-        self.results.update(&self.script.history, changed_ms);
-    }
-
-    fn capture(&mut self) -> Capture {
-        self.update();
-        let Script {
-            history, now_ms, ..
-        } = &self.script;
-        let capture = Capture::new(
-            self.results.rows(),
-            history,
-            &self.journal,
-            &self.settings,
-            *now_ms,
-        );
+        let capture = Capture::new(&self.list, self.began_ms..self.now_ms, &self.now, &settings);
         assert_eq!(
             Plan::parse(&capture.plan.write()).as_ref(),
             Ok(&capture.plan)
@@ -139,8 +97,12 @@ impl Tab {
         capture
     }
 
-    fn text(&mut self) -> String {
+    fn text(&self) -> String {
         self.capture().plan.write()
+    }
+
+    fn remarks(&self) -> Vec<Remark> {
+        Vec::from_iter(self.capture().remarks)
     }
 }
 
@@ -150,16 +112,19 @@ fn around(id: u64, fault: LinkFault) -> Vec<FaultyLink> {
 
 #[test]
 fn a_flapping_follower_and_a_crashed_leader_are_named_by_their_roles() {
-    let mut tab = Tab::new();
-    tab.note(Some(WriteRate::Fast), false);
+    let mut tab = Tab::new(3);
+    tab.act(KeepWriting(Some(WriteRate::Fast)));
     tab.wait(2.0).configure("pre_vote", "off");
-    let flapping = LinkFault::flapping(Flapping::USUAL.since(123));
-    tab.wait(5.0).set_links(around(3, flapping));
+    tab.wait(5.0).act(Flap {
+        node: 3,
+        flapping: Flapping::USUAL,
+    });
     tab.wait(20.0).configure("pre_vote", "auto");
-    tab.wait(12.0).set_links(Vec::new());
-    tab.wait(6.0).end(1, Ending::Crashed);
-    tab.elect(CampaignCause::Timeout);
-    tab.wait(6.0).restart(1);
+    tab.wait(12.0).act(HealAll);
+    tab.wait(6.0).act(Crash(1)).now.leader = 2;
+    tab.wait(6.0)
+        .act(Restart(1))
+        .note(Deed::Started { node: 1, epoch: 2 });
     let capture = tab.wait(5.5).capture();
     assert_eq!(
         capture.plan.write(),
@@ -198,37 +163,42 @@ fn a_flapping_follower_and_a_crashed_leader_are_named_by_their_roles() {
 }
 
 #[test]
-fn a_repair_reaches_the_node_of_its_fault_whatever_its_role_is_by_then() {
-    let mut tab = Tab::new();
-    tab.occur(2, Occurrence::Disk(DiskFault::delay(200.0)));
-    tab.wait(1.0)
-        .script
-        .add(1, What::Paused, |it| it.state = State::Paused);
-    tab.elect(CampaignCause::Timeout);
-    tab.wait(1.0)
-        .script
-        .add(1, What::Paused, |it| it.state = State::Running);
-    tab.wait(1.0).end(2, Ending::Crashed);
-    tab.wait(1.0).restart(2);
-    tab.wait(1.0)
-        .occur(3, Occurrence::Disk(DiskFault::delay(50.0)));
-    tab.wait(1.0).end(3, Ending::Stopped);
+fn a_node_keeps_its_identity_whatever_its_role_is_by_then() {
+    let mut tab = Tab::new(3);
+    tab.act(ClusterAction::disk(2, DiskFault::delay(200.0)));
+    tab.wait(1.0).act(ClusterAction::pause(1)).now.leader = 2;
+    tab.wait(1.0).act(Resume(1));
+    tab.wait(1.0).act(Crash(2)).now.leader = 1;
+    tab.wait(1.0).act(Restart(2));
+    tab.wait(1.0).act(ShutDown(1));
     assert_eq!(
         tab.text(),
-        "1/nodes=3,seconds=16/5:disk:follower:delay_ms=200/6:pause:leader/7:resume:step2/8:crash:leader/9:restart:step4\
-         /10:disk:follower:delay_ms=50/11:stop:step6"
+        "1/nodes=3,seconds=15/5:disk:follower:delay_ms=200/6:pause:leader/7:resume:step2/8:crash:step1/9:restart:step1/10:stop:leader"
+    );
+}
+
+#[test]
+fn a_follower_that_was_repaired_is_still_the_same_one() {
+    let mut tab = Tab::new(3);
+    tab.act(Pause {
+        node: 3,
+        ms: Some(1_000.0),
+    });
+    tab.wait(2.0)
+        .act(ClusterAction::disk(3, DiskFault::delay(50.0)));
+    assert_eq!(
+        tab.text(),
+        "1/nodes=3,seconds=12/5:pause:follower/6:resume:step1/7:disk:step1:delay_ms=50"
     );
 }
 
 #[test]
 fn after_clear_it_begins_with_the_faults_and_the_settings_in_force() {
-    let mut tab = Tab::new();
+    let mut tab = Tab::new(3);
     tab.configure("succession", "off");
-    tab.wait(1.0).set_links(around(2, LinkFault::CUT));
-    tab.wait(1.0).end(3, Ending::Crashed);
-    tab.update();
-    tab.send(Input::Clear);
-    tab.wait(9.0).restart(3);
+    (tab.now.faults.links, tab.now.faults.crashed) = (around(2, LinkFault::CUT), vec![3]);
+    tab.clear();
+    tab.wait(9.0).act(Restart(3));
     tab.wait(1.0).configure("succession", "on");
     assert_eq!(
         tab.text(),
@@ -237,12 +207,26 @@ fn after_clear_it_begins_with_the_faults_and_the_settings_in_force() {
 }
 
 #[test]
+fn a_shutdown_or_a_wipe_before_clear_stays_what_it_was() {
+    for (action, verb) in [(ShutDown(2), "stop"), (Wipe(2), "wipe")] {
+        let mut tab = Tab::new(2);
+        tab.act(action).now.faults.shut_down = vec![2];
+        tab.clear();
+        tab.wait(9.0).act(Restart(2));
+        assert_eq!(
+            tab.text(),
+            format!("1/nodes=2,seconds=10/0:{verb}:follower/5:restart:step1")
+        );
+    }
+}
+
+#[test]
 fn a_closed_tab_is_one_crash_and_long_gaps_are_shortened() {
-    let mut tab = Tab::new();
-    tab.end(1, Ending::TabClosed);
-    tab.end(3, Ending::TabClosed);
-    tab.wait(80.0).restart(3);
-    let capture = tab.capture();
+    let mut tab = Tab::new(3);
+    tab.now.faults.crashed = vec![1, 3];
+    tab.note(Deed::TabEnded { node: 1, epoch: 1 })
+        .note(Deed::TabEnded { node: 3, epoch: 1 });
+    let capture = tab.wait(80.0).act(Restart(3)).capture();
     assert_eq!(
         capture.plan.write(),
         "1/nodes=3,seconds=40,shortened=1/5:crash:leader,follower/35:restart:step1.2"
@@ -262,55 +246,111 @@ fn a_closed_tab_is_one_crash_and_long_gaps_are_shortened() {
 }
 
 #[test]
-fn lessons_and_the_senders_data_are_left_out() {
-    let mut tab = Tab::new();
-    tab.send(Input::Write(UnansweredWrite {
-        number: 1,
-        sent_ms: tab.script.now_ms,
-        at_ms: tab.script.now_ms,
-        label: "city = Oslo".to_owned(),
-        kind: RequestKind::Put,
-        has_timed_out: true,
-        outcome: None,
-    }));
-    tab.note(Some(WriteRate::Slow), true);
-    tab.wait(1.0).end(2, Ending::Crashed);
-    tab.wait(1.0).note(None, false);
-    tab.wait(1.0).restart(2);
-    tab.wait(1.0).end(3, Ending::Crashed);
-    tab.wait(1.0).note(Some(WriteRate::Slow), false);
-    let capture = tab.capture();
+fn the_nodes_of_a_reloaded_tab_return_even_if_its_end_is_noticed_late() {
+    let ends = [4, 5].map(|node| Deed::TabEnded { node, epoch: 1 });
+    let starts = [4, 5].map(|node| Deed::Started { node, epoch: 2 });
+    let mut tab = Tab::new(5);
+    ends.iter().for_each(|end| _ = tab.note(end.clone()));
+    tab.wait(1.0);
+    starts.iter().for_each(|start| _ = tab.note(start.clone()));
     assert_eq!(
-        capture.plan.write(),
-        "1/nodes=3,seconds=15/9:crash:follower/10:writes:1"
+        tab.wait(3.0).act(Crash(1)).text(),
+        "1/nodes=5,seconds=14/5:crash:follower,follower/6:restart:step1,step1.2/9:crash:leader"
     );
-    assert_eq!(
-        Vec::from_iter(capture.remarks),
-        [Remark::Lesson, Remark::StrayRepair]
+    let mut tab = Tab::new(5);
+    starts
+        .into_iter()
+        .chain(ends)
+        .for_each(|deed| _ = tab.note(deed));
+    let text = tab.text();
+    assert!(
+        text.ends_with("/5:crash:follower/5:restart:step1/5:crash:follower/5:restart:step3"),
+        "{text}"
     );
 }
 
 #[test]
-fn changes_of_members_name_the_new_node_by_the_step_that_added_it() {
-    let mut tab = Tab::new();
-    let mut status = crate::history::tests::led(1, 2).nodes.remove(0);
-    status.voters = vec![1, 2, 3];
-    let mut point = model::recording::point::Point::new(tab.script.now_ms, 1, 0, What::Changed);
-    (point.state, point.checkpoint) = (Some((&status).into()), Some(Arc::new(status)));
-    tab.script.history.add_points(vec![point]);
-    tab.wait(1.0).set_members(10, &[1, 2, 3], &[4]);
-    tab.wait(1.0).set_members(11, &[1, 2, 3, 4], &[]);
+fn an_automatic_restart_needs_no_step() {
+    let mut tab = Tab::new(2);
+    tab.act(Crash(1))
+        .wait(0.2)
+        .note(Deed::Started { node: 1, epoch: 2 });
+    assert_eq!(tab.text(), "1/nodes=2,seconds=10/5:crash:leader");
+}
+
+#[test]
+fn a_lesson_is_left_out_except_for_what_it_leaves_behind() {
+    let mut tab = Tab::new(3);
+    tab.act(ClusterAction::pause(3)).now.is_guided = true;
     tab.wait(1.0)
-        .occur(3, Occurrence::Disk(DiskFault::delay(9.0)));
-    tab.wait(1.0).set_members(12, &[1, 2, 3, 4], &[5]);
-    tab.wait(1.0).set_members(13, &[1, 2, 4, 5], &[]);
-    tab.wait(1.0).elect(CampaignCause::Transfer(1));
-    assert!(tab.text().ends_with("/10:lead:follower"), "{}", tab.text());
-    tab.wait(0.5).set_members(14, &[2, 4, 5], &[]);
+        .act(Resume(3))
+        .act(Crash(1))
+        .act(Restart(1))
+        .act(Crash(2));
+    (tab.now.is_guided, tab.now.faults.crashed) = (false, vec![2]);
+    tab.wait(1.0).act(KeepWriting(Some(WriteRate::Slow)));
     assert_eq!(
         tab.text(),
-        "1/nodes=3,seconds=16/5:add/6:promote:step1/7:disk:follower:delay_ms=9/8:replace:step3/10.5:remove:leader"
+        "1/nodes=3,seconds=12/5:pause:follower/6:resume:step1/6:crash:follower/7:writes:1"
     );
+    assert_eq!(tab.remarks(), [Remark::Lesson]);
+}
+
+#[test]
+fn changes_of_members_name_the_new_node_by_the_step_that_added_it() {
+    let mut tab = Tab::new(3);
+    let add = |id, learner| Add { id, learner };
+    tab.change(add(None, true), 4, &[1, 2, 3], &[4]);
+    tab.wait(1.0).change(Promote(4), 4, &[1, 2, 3, 4], &[]);
+    tab.wait(1.0)
+        .act(ClusterAction::disk(3, DiskFault::delay(9.0)));
+    tab.wait(1.0).change(Replace(3), 5, &[1, 2, 4, 5], &[]);
+    tab.wait(1.0).change(Remove(1), 1, &[2, 4, 5], &[]);
+    // The new node 3 is not the one with the slow disk.
+    tab.wait(1.0)
+        .change(add(Some(3), false), 3, &[2, 3, 4, 5], &[]);
+    assert_eq!(
+        tab.wait(1.0).act(Crash(3)).text(),
+        "1/nodes=3,seconds=16/5:add/6:promote:step1/7:disk:follower:delay_ms=9/8:replace:step3/9:remove:leader\
+         /10:add/10:promote:step6/11:crash:step6"
+    );
+    assert_eq!(tab.remarks(), []);
+    tab.now.voters.push(9);
+    assert_eq!(tab.remarks(), [Remark::OtherMembers]);
+}
+
+#[test]
+fn a_tenth_voter_joins_at_the_start() {
+    let mut tab = Tab::new(10);
+    tab.now.leader = 10;
+    assert_eq!(
+        tab.act(Crash(10)).text(),
+        "1/nodes=9,seconds=10/0:add/0:promote:step1/5:crash:leader"
+    );
+}
+
+#[test]
+fn settings_that_came_without_an_action_get_a_step() {
+    let mut tab = Tab::new(3);
+    tab.act(Crash(1)).now.settings = Change::of(&[("pre_vote", "off")]);
+    assert_eq!(
+        tab.wait(2.0).act(Restart(1)).text(),
+        "1/nodes=3,seconds=12/5:crash:leader/7:set:pre_vote=off/7:restart:step1"
+    );
+}
+
+#[test]
+fn the_menu_names_what_is_unknown_or_forgotten() {
+    let mut tab = Tab::new(3);
+    tab.ask(Crash(2), Outcome::Failed)
+        .ask(ShutDown(3), Outcome::TimedOut)
+        .ask(Remove(2), Outcome::TimedOut);
+    assert_eq!(tab.text(), "1/nodes=3,seconds=10/5:stop:follower");
+    assert_eq!(tab.remarks(), [Remark::Unanswered]);
+    (0..DONE_MAX).for_each(|_| _ = tab.act(HealAll));
+    assert_eq!(tab.remarks(), [Remark::Dropped]);
+    tab.clear();
+    assert_eq!(tab.remarks(), []);
 }
 
 #[test]
@@ -318,8 +358,8 @@ fn a_partition_is_one_step() {
     let ways = [1, 4]
         .into_iter()
         .flat_map(|one| [2, 3, 5].map(|other| [(one, other), (other, one)]));
-    let after = Faults::from_iter(ways.flatten().map(|way| (way, LinkFault::CUT)));
-    let groups = groups(&Faults::new(), &after, &[1, 2, 3, 4, 5]);
+    let after = LinkFaults::from_iter(ways.flatten().map(|way| (way, LinkFault::CUT)));
+    let groups = groups(&LinkFaults::new(), &after, &[1, 2, 3, 4, 5]);
     assert_eq!(
         Vec::from_iter(groups.iter().map(|group| group.ids())),
         [[1, 4]]
@@ -342,7 +382,7 @@ fn the_groups_of_any_change_of_links_make_exactly_that_change() {
                 .flat_map(|from| members.iter().map(|to| (*from, *to)));
             let faulty =
                 Vec::from_iter(ways.filter(|(from, to)| from != to && random.f64() < density));
-            Faults::from_iter(faulty.into_iter().map(|way| {
+            LinkFaults::from_iter(faulty.into_iter().map(|way| {
                 (
                     way,
                     if random.u8(..4) == 0 {

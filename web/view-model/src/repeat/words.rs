@@ -107,6 +107,13 @@ pub fn progress(progress: &Progress, plan: &Plan) -> String {
 /// What the link leaves out or repeats differently, as sentences.
 pub fn remarks(capture: &Capture) -> Vec<String> {
     let sentence = |remark: &Remark| match remark {
+        Remark::Dropped => {
+            "The first actions are left out, because this tab no longer remembers them."
+        }
+        Remark::Unanswered => {
+            "An action has got no answer, so the link may not do what that action did."
+        }
+        Remark::OtherMembers => "Some changes of the members are left out.",
         Remark::Lesson => "Lessons and measurements are left out.",
         Remark::Load => "The generated load is left out.",
         Remark::ClosedTab => "A closed tab becomes a crash of its nodes.",
@@ -115,9 +122,7 @@ pub fn remarks(capture: &Capture) -> Vec<String> {
         Remark::Snapshot => "Snapshots that you took are left out.",
         Remark::Archive => "Faults and restores of the archive are left out.",
         Remark::DamagedWal => "Damage to a WAL always hits its last record.",
-        Remark::StrayRepair => {
-            "A restart or resumption is left out, because no step causes its fault."
-        }
+        Remark::StrayRepair => "A restart is left out, because no step brings that node down.",
     };
     let sentences = capture
         .remarks

@@ -88,6 +88,8 @@ pub struct Results {
     settings: Option<Arc<Settings>>,
     /// Earlier causes get no row. All times are in Unix milliseconds.
     since_ms: f64,
+    /// When the tab joined the cluster, or the visitor last cleared the list.
+    began_ms: f64,
     /// From when on the rows must be made again.
     changed_ms: f64,
     /// The rows that [`Self::update`] has taken back. A row that is made again gets its old id.
@@ -105,6 +107,7 @@ impl Results {
             series: VecDeque::new(),
             settings,
             since_ms: f64::INFINITY,
+            began_ms: 0.0,
             changed_ms: f64::INFINITY,
             taken_back: Vec::new(),
             last_id: RowId::default(),
@@ -126,6 +129,11 @@ impl Results {
         &self.rows
     }
 
+    /// From when on the list shows what has happened. A link repeats the actions of the same time.
+    pub fn began_ms(&self) -> f64 {
+        self.began_ms
+    }
+
     /// Whether an input only repeats the settings in force, or the fact that a series of faults runs or doesn't run.
     pub fn knows(&self, input: &Input) -> bool {
         match input {
@@ -143,7 +151,7 @@ impl Results {
         }
         match input {
             Input::Joined => {
-                self.since_ms = at_ms;
+                (self.since_ms, self.began_ms) = (at_ms, at_ms);
                 self.changed_ms = at_ms;
             }
             Input::Series(kind) => self.on_series(at_ms, kind),
@@ -160,6 +168,7 @@ impl Results {
                 self.changed_ms = self.changed_ms.min(at_ms);
             }
             Input::Clear => {
+                self.began_ms = at_ms;
                 let ends_ms = self.rows.iter().map(|row| row.last_ms().next_up());
                 self.since_ms = ends_ms.fold(self.since_ms, f64::max);
                 // The visitor must still learn what becomes of these.

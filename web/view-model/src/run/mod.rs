@@ -50,6 +50,7 @@ use crate::history::writes::WriteSeries;
 use crate::history::{History, SAMPLES_MAX, Sample};
 use crate::results::row::Row;
 use crate::results::saved::SavedList;
+use model::account::list::ActionList;
 use model::recording::command::CommandAt;
 use model::recording::point::{Point, What};
 use model::recording::preview::Preview;
@@ -381,6 +382,7 @@ impl Image {
                 samples,
                 rates: Rates(self.rates.into()),
                 writes: WriteSeries::default(),
+                actions: ActionList::default(),
                 marks: Marks(self.marks.into()),
                 readings: self.readings.readings(),
             },

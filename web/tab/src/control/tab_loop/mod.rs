@@ -131,6 +131,7 @@ impl Loop {
             Action::Changed => peers.retarget_and_publish(),
             Action::Publish(update) => page.updates.publish(update),
             Action::Log(event) => page.events.add(event),
+            Action::Noticed(deed) => _ = control.record(deed),
             Action::Notice(cause, text) => page.notices.add(cause, &text),
             Action::Started(node) => {
                 page.notices.remove_cause(Cause::Start(node));

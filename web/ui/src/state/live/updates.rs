@@ -83,6 +83,7 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
             // The next step of the work may block the page.
             model::Update::Progress => reports.work.set(cluster.page.progress.get()),
             model::Update::Write(event) => live.history.write_value().writes.handle(*event),
+            model::Update::Acted(done) => live.history.write_value().actions.add((**done).clone()),
             model::Update::Ledger => {
                 if let Some(control) = updates.cluster.kind.control() {
                     live.ledger.set(control.counter.ledger());
