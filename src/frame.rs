@@ -49,7 +49,7 @@ impl Kind {
             Kind::Snapshot => 1,
             Kind::Envelope => 3,
             Kind::Backup => 2,
-            Kind::Run => 9,
+            Kind::Run => 10,
             Kind::Simulation => 6,
         }
     }
@@ -59,7 +59,7 @@ impl Kind {
         version == self.version()
             || matches!(
                 (self, version),
-                (Kind::Backup, 1) | (Kind::Run, 3..=8) | (Kind::Simulation, 1 | 2 | 4 | 5)
+                (Kind::Backup, 1) | (Kind::Run, 3..=9) | (Kind::Simulation, 1 | 2 | 4 | 5)
             )
     }
 

@@ -23,8 +23,14 @@ const TAB_PROTOCOLS: &[(u32, u32)] = &[
     (23, 0xfb5f7de3),
     (24, 0x2c47176a),
     (25, 0xc583d5a4),
+    (26, 0xa2a10084),
 ];
-const BUILDS: &[(u32, u32)] = &[(18, 0x011ad504), (19, 0xe194301b), (20, 0x059dfc20)];
+const BUILDS: &[(u32, u32)] = &[
+    (18, 0x011ad504),
+    (19, 0xe194301b),
+    (20, 0x059dfc20),
+    (21, 0x6cfa60fe),
+];
 
 fn shape<T: DeserializeOwned>() -> BTreeSet<String> {
     // Recorded events travel as a string, which must be valid. Any other string can have that text too.

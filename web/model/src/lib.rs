@@ -44,7 +44,7 @@ pub use self::api::faults::{
 };
 pub use self::api::files::{Continued, DiskData, Rest, Restored};
 pub use self::api::status::{NodeStatus, Progress, Role, State, Status, Traffic};
-pub use self::api::update::{Update, Work, WriteEvent};
+pub use self::api::update::{Update, Work};
 pub use self::recording::entry::{EntryAt, Step};
 pub use self::recording::event::{Event, Recovery};
 pub use self::settings::change::Change;

@@ -119,6 +119,7 @@ fn end_when_left(kind: &'static dyn ClusterKind) {
         |event: &_| Reflect::get(event, &"persisted".into()).is_ok_and(|kept| kept.is_truthy());
     window::on_event("pagehide", move |event| {
         if let Some(control) = kind.control() {
+            control.peers.page.writes.report();
             control.peers.tab.send(Event::Leaving);
         }
         browser::lock::stop_requests();

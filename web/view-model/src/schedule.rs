@@ -190,7 +190,7 @@ impl Due {
             | Update::Endurance
             | Update::Heartbeat(_)
             | Update::Acted(_)
-            | Update::Write(_)
+            | Update::Writes(_)
             | Update::Moment
             | Update::Jumped { .. }
             | Update::Measured(..) => return false,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use model::experiments::ledger::{Ledger, Outcome, TICK_MS};
+use model::experiments::ledger::{Ledger, TICK_MS};
 use model::experiments::write_rate::WriteRate;
 use view_model::counter::{Doubt, Verdict};
 
@@ -45,7 +45,7 @@ impl Run {
     fn second(&mut self, takes_effect: bool, is_answered: bool) {
         self.now_ms += TICK_MS;
         let now_ms = self.now_ms;
-        self.change(|ledger| ledger.tick("A", now_ms, Outcome::NoAnswer));
+        self.change(|ledger| ledger.tick("A", now_ms));
         while let Some(step) = self.known.step_for("A") {
             if let Some((expected, next)) = step.swap
                 && takes_effect

@@ -1,6 +1,7 @@
 //! A window for each node. WebDriver switches the pop-up blocker off, and doesn't show what covers what.
 
 mod moves;
+mod outage;
 mod screens;
 mod suggestions;
 
@@ -30,6 +31,9 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM, moves::hung_disk_keeps_a_node_in_its_page),
     entry!(CHROMIUM, moves::hung_disk_does_not_hold_up_a_lesson),
     entry!(CHROMIUM, moves::frozen_tab_keeps_only_its_node),
+    entry!(ALL, outage::windows_agree_on_an_outage),
+    entry!(ALL, outage::tabs_agree_although_the_writing_one_stalls),
+    entry!(CHROMIUM, outage::writes_reach_every_timeline).quick(),
     entry!(CHROMIUM, screens::windows_on_hidden_screens),
     entry!(CHROMIUM, screens::small_windows_keep_their_controls),
 ];

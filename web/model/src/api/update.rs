@@ -2,6 +2,7 @@
 
 use crate::Status;
 use crate::account::list::Done;
+use crate::account::write_log::WriteReport;
 use crate::api::speed::{Figures, Load};
 use crate::protocol::names::TabId;
 use crate::recording::event::Event;
@@ -35,7 +36,8 @@ pub enum Update {
     },
     /// Something was done to the cluster, in any tab.
     Acted(Box<Done>),
-    Write(WriteEvent),
+    /// A tab has reported what became of its writes.
+    Writes(Box<WriteReport>),
     /// Simulated time has moved.
     Moment,
     /// A simulated cluster went to another moment. Forget everything after `keeps_ms`, and replace
@@ -66,25 +68,6 @@ pub enum Update {
     Injecting,
     /// A benchmark has results.
     Measured(Load, Figures),
-}
-
-/// One of this tab's writes has begun or ended. The times are in milliseconds on the cluster's clock.
-#[derive(Clone, Copy, Debug)]
-pub enum WriteEvent {
-    Sent {
-        at_ms: f64,
-    },
-    Acknowledged {
-        sent_ms: f64,
-        at_ms: f64,
-    },
-    /// It was refused, or has got no answer in time.
-    Failed {
-        sent_ms: f64,
-        at_ms: f64,
-    },
-    /// Nobody waits for its answer any more.
-    Abandoned,
 }
 
 /// The progress of a long operation.

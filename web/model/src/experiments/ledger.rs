@@ -11,8 +11,6 @@
 pub mod deaths;
 pub mod writes;
 
-use std::collections::VecDeque;
-
 use serde::{Deserialize, Serialize};
 
 use crate::experiments::write_rate::WriteRate;
@@ -23,9 +21,6 @@ pub const TICK_MS: f64 = 1_000.0;
 const LEASE_MS: f64 = 1_500.0;
 /// A longer time between two ticks means that no tab was open, or that the browser was too busy. That is no fault of the cluster.
 const GAP_MAX_MS: f64 = 3_000.0;
-/// A write that takes this long has waited, even if it is saved before the next tick.
-pub const WAIT_MIN_MS: f64 = 250.0;
-pub const PERIODS_MAX: usize = 30;
 /// So many of the next keys are watched, too, because a write can take effect long after it has failed.
 const KEYS_AHEAD: u64 = 10;
 
@@ -43,14 +38,14 @@ pub struct Ledger {
     pub count: u64,
     /// The node that was asked last, or 0.
     pub node: u64,
-    /// What happened, oldest first, each with its length in seconds.
-    pub periods: VecDeque<(Outcome, u64)>,
     /// How long the last saved write took.
     pub latency_ms: f64,
-    /// The last waits that have ended, oldest first.
-    pub waits: VecDeque<Wait>,
-    /// When the pending write began, and why it would have waited then.
-    began: Option<(f64, Outcome)>,
+    /// When a loss was last found, in Unix milliseconds, or 0.
+    pub lost_ms: f64,
+    /// Whether the last write was saved, and nothing has interrupted the counting since.
+    pub is_confirmed: bool,
+    /// Whether a tick has passed since the pending write began.
+    pub is_waiting: bool,
     /// How many keys come before the present one.
     skipped_keys: u64,
     /// The highest number of a key that the user has tried to write.
@@ -61,34 +56,6 @@ pub struct Ledger {
     is_pending: bool,
     writer: TabId,
     tick_ms: f64,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Wait {
-    pub ended_ms: f64,
-    pub ms: f64,
-    pub reason: Outcome,
-}
-
-/// What became of a second's write. All but the first three are reasons to wait.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Outcome {
-    Saved,
-    Lost,
-    /// The browser let no tab write.
-    Skipped,
-    NoMajority,
-    LinksCut,
-    NoLeader,
-    NoAnswer,
-    ArchiveFailed,
-}
-
-impl Outcome {
-    pub fn is_wait(self) -> bool {
-        !matches!(self, Self::Saved | Self::Lost | Self::Skipped)
-    }
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -144,7 +111,7 @@ impl Ledger {
         if self.count > 0 {
             self.lost += std::mem::take(&mut self.count);
             self.base = None;
-            self.record(Outcome::Lost, 1);
+            self.note_loss();
         }
     }
 
@@ -169,11 +136,10 @@ impl Ledger {
     pub fn switch(&mut self, rate: Option<WriteRate>) {
         self.rate = rate.unwrap_or(self.rate);
         if self.is_on != rate.is_some() {
-            if !self.is_on {
-                self.periods.clear();
-                self.waits.clear();
-            }
-            (self.is_on, self.is_pending, self.tick_ms) = (rate.is_some(), false, 0.0);
+            (self.is_confirmed, self.is_waiting) = (false, false);
+            (self.is_on, self.is_pending) = (rate.is_some(), false);
+            // Any tab may begin at once.
+            self.tick_ms = if self.is_on { 0.0 } else { self.tick_ms };
         }
     }
 
@@ -192,77 +158,29 @@ impl Ledger {
         if self.writer == ended {
             tab.clone_into(&mut self.writer);
             // An answer that went to that tab is no wait of the cluster.
-            self.is_pending &= self.is_waiting();
+            self.is_pending &= self.is_waiting;
         }
+    }
+
+    /// When the last write began, in Unix milliseconds.
+    pub fn ticked_ms(&self) -> f64 {
+        self.tick_ms
     }
 
     pub fn is_stalled(&self, now_ms: f64) -> bool {
-        self.tick_ms > 0.0 && now_ms - self.tick_ms >= GAP_MAX_MS
+        self.is_on && self.tick_ms > 0.0 && now_ms - self.tick_ms >= GAP_MAX_MS
     }
 
-    /// Begins the next write. If the last one has no answer, that waits for this `reason`.
-    pub fn tick(&mut self, tab: &str, now_ms: f64, reason: Outcome) {
+    /// Begins the next write, unless the last one still has no answer.
+    pub fn tick(&mut self, tab: &str, now_ms: f64) {
         if !self.is_due(tab, now_ms) {
             return;
         }
-        let passed_ms = now_ms - self.tick_ms;
         // The time until another tab takes over is no wait of the cluster.
-        let was_abandoned = self.writer != tab && self.tick_ms > 0.0 && !self.is_waiting();
-        let is_gap = self.is_stalled(now_ms) || was_abandoned;
-        if is_gap || !self.is_pending {
-            self.began = Some((now_ms, reason));
-        }
-        if is_gap {
-            self.record(Outcome::Skipped, 1);
-        } else if self.is_pending && (TICK_MS / 2.0..GAP_MAX_MS).contains(&passed_ms) {
-            self.record(reason, (passed_ms / TICK_MS).round() as u64);
-        }
+        let is_gap = self.is_stalled(now_ms) || self.writer != tab;
+        self.is_waiting |= self.is_pending && !is_gap && now_ms - self.tick_ms >= TICK_MS / 2.0;
+        self.is_confirmed &= !is_gap && !self.is_waiting;
         (self.writer, self.tick_ms, self.is_pending) = (tab.to_owned(), now_ms, true);
-    }
-
-    pub fn is_waiting(&self) -> bool {
-        self.is_on
-            && self
-                .periods
-                .back()
-                .is_some_and(|(outcome, _)| outcome.is_wait())
-    }
-
-    /// Notes how long the pending write has taken. Call this before [`Self::on_value`]. `sent_ms` is when its last attempt began.
-    pub fn on_answer(&mut self, step: &Step, sent_ms: f64, now_ms: f64) {
-        let is_due = step.swap.is_some() && *step == self.step() && !self.is_stalled(now_ms);
-        let Some((began_ms, reason)) = self.began.take_if(|_| is_due) else {
-            return;
-        };
-        // Before its first attempt, a write only waits for this ledger.
-        self.latency_ms = now_ms
-            - if self.is_waiting() {
-                began_ms
-            } else {
-                sent_ms.max(began_ms)
-            };
-        if self.latency_ms < WAIT_MIN_MS {
-            return;
-        }
-        if !self.is_waiting() {
-            self.record(reason, 1);
-        }
-        let waited = self
-            .periods
-            .iter()
-            .rev()
-            .take_while(|(outcome, _)| outcome.is_wait());
-        let reason = waited
-            .max_by_key(|(_, seconds)| seconds)
-            .map_or(reason, |(reason, _)| *reason);
-        self.waits.push_back(Wait {
-            ended_ms: now_ms,
-            ms: self.latency_ms,
-            reason,
-        });
-        if self.waits.len() > PERIODS_MAX {
-            self.waits.pop_front();
-        }
     }
 
     /// What this tab has to do until the next tick.
@@ -289,25 +207,19 @@ impl Ledger {
             (Some(_), Some(found)) if found == self.count + 1 => {
                 (self.count, self.is_pending) = (found, false);
                 self.saved += 1;
-                self.record(Outcome::Saved, 1);
+                (self.is_confirmed, self.is_waiting) = (true, false);
             }
             (Some(base), Some(found)) if (base..self.count).contains(&found) => {
                 self.lost += self.count - found;
                 self.count = found;
-                self.record(Outcome::Lost, 1);
+                self.note_loss();
             }
             _ => self.leave_key(&step.key),
         }
     }
 
-    fn record(&mut self, outcome: Outcome, seconds: u64) {
-        match self.periods.back_mut() {
-            Some((last, length)) if *last == outcome => *length += seconds,
-            _ => self.periods.push_back((outcome, seconds)),
-        }
-        if self.periods.len() > PERIODS_MAX {
-            self.periods.pop_front();
-        }
+    fn note_loss(&mut self) {
+        (self.lost_ms, self.is_confirmed, self.is_waiting) = (self.tick_ms, false, false);
     }
 }
 
@@ -344,7 +256,7 @@ mod tests {
 
         fn tick(&mut self, tab: &str) -> Option<Step> {
             self.now_ms += TICK_MS;
-            self.ledger.tick(tab, self.now_ms, Outcome::NoMajority);
+            self.ledger.tick(tab, self.now_ms);
             self.ledger.step_for(tab)
         }
 
@@ -395,14 +307,7 @@ mod tests {
             run.apply(&step);
             run.ledger.on_value(&step, Some(b"3"));
             assert_eq!((run.totals(), &*run.store["count"]), ((4, 0), "4"));
-            assert_eq!(
-                run.ledger.periods,
-                [
-                    (Outcome::Saved, 2),
-                    (Outcome::NoMajority, 1),
-                    (Outcome::Saved, 2)
-                ]
-            );
+            assert!(run.ledger.is_confirmed && !run.ledger.is_waiting);
         }
     }
 
@@ -425,23 +330,15 @@ mod tests {
         assert!(run.tick("B").is_none() && run.tick("B").is_some());
         assert!(run.tick("A").is_none());
         run.now_ms += 60_000.0;
-        run.second();
-        assert_eq!(
-            run.ledger.periods,
-            [
-                (Outcome::Saved, 1),
-                // One for the takeover, and one for the closed browser.
-                (Outcome::Skipped, 2),
-                (Outcome::Saved, 1)
-            ]
-        );
+        assert!(run.tick("A").is_some() && !run.ledger.is_waiting && !run.ledger.is_confirmed);
+        assert!(run.tick("A").is_some() && run.ledger.is_waiting);
     }
 
     #[test]
     fn one_tab_takes_over_at_once_from_a_writer_that_has_ended() {
         let mut ledger = Ledger::default();
         ledger.switch(Some(WriteRate::Slow));
-        ledger.tick("A", 5_000.0, Outcome::NoAnswer);
+        ledger.tick("A", 5_000.0);
         ledger.take_over("D", "C");
         ledger.take_over("A", "B");
         ledger.take_over("A", "C");
@@ -449,7 +346,7 @@ mod tests {
             ["B", "C"].map(|tab| ledger.is_due(tab, 5_600.0)),
             [true, false]
         );
-        ledger.tick("B", 5_600.0, Outcome::NoAnswer);
-        assert!(ledger.step_for("B").is_some() && ledger.periods.is_empty());
+        ledger.tick("B", 5_600.0);
+        assert!(ledger.step_for("B").is_some() && !ledger.is_waiting);
     }
 }

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ApiError;
 use crate::account::list::Done;
+use crate::account::write_log::WriteReport;
 use crate::api::faults::{DiskFault, FaultyLink};
 use crate::api::status::NodeStatus;
 use crate::archive::{ArchiveStatus, RestoreStatus};
@@ -27,7 +28,7 @@ use crate::worker::inside::{DiskPage, DiskQuery, Memory};
 
 /// The version of the messages between page and worker: raise it when one of them changes. Both
 /// must come from the same build, but a cached worker can be older than its page.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+20");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+21");
 
 /// Everything that a worker needs to host a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -251,6 +252,8 @@ pub enum TabMessage {
     Ledger(Ledger),
     /// An action has begun or ended in the sender, or the sender has noticed what the browser did.
     Acted(Box<Done>),
+    /// What has become of the sender's writes, as of a time on the recording's clock.
+    Writes(f64, Box<WriteReport>),
     /// All data of this node was deleted.
     Wiped { node: u64, at_ms: f64 },
     /// To the tab that runs this epoch of `node`. It must answer within `timeout_ms`. Without an epoch, a tab first sends an

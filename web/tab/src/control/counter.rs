@@ -15,13 +15,12 @@ use super::store::NodeStore;
 use super::timer::Timer;
 use crate::data::Data;
 use crate::data::store::Store;
-use crate::data::timed_write::timed_write;
 use crate::error::browser_error;
 use model::label;
 
-use browser::clock::{cluster_ms, wall_ms};
+use browser::clock::wall_ms;
 use model::api::notice::Cause;
-use model::experiments::ledger::{Ledger, Outcome, Step, TICK_MS};
+use model::experiments::ledger::{Ledger, Step, TICK_MS};
 use model::experiments::write_rate::WriteRate;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::TabId;
@@ -51,7 +50,7 @@ impl Counter {
             timer: RefCell::default(),
             is_ticking: Cell::default(),
             is_writing: Cell::default(),
-            fast_writer: FastWriter::default(),
+            fast_writer: FastWriter::new(peers.page.writes),
         }
     }
 
@@ -223,10 +222,11 @@ impl Counter {
         if !self.ledger.borrow().is_due(tab, wall_ms()) || self.is_ticking.replace(true) {
             return;
         }
-        // In a hidden page, the client's own timer stalls.
+        // In a hidden page, the timers of the client and of the reports stall.
         requests.handle(Input::Tick);
+        self.peers.page.writes.report();
         let tick = |ledger: &mut Ledger| {
-            ledger.tick(tab, wall_ms(), self.reason_to_wait());
+            ledger.tick(tab, wall_ms());
             if self.is_writing.get() {
                 ledger.node = requests.asked_node();
             }
@@ -243,7 +243,7 @@ impl Counter {
         {
             let (node, now_ms) = (requests.asked_node(), wall_ms());
             let record = |ledger: &mut Ledger| {
-                ledger.on_answer(&step, sent_ms, now_ms);
+                ledger.latency_ms = (now_ms - sent_ms).max(0.0);
                 ledger.on_value(&step, value.as_deref());
                 ledger.node = node;
             };
@@ -263,31 +263,11 @@ impl Counter {
         );
         if let Some((expected, next)) = step.swap
             && let swap = store.cas(&step.key, expected.map(bytes), bytes(next), options)
-            && timed_write(self.peers.page, swap).await?.effect
+            && self.peers.page.writes.timed(options, swap).await?.effect
         {
             return Ok(Some(bytes(next)));
         }
         store.get(&step.key, options).await
-    }
-
-    fn reason_to_wait(&self) -> Outcome {
-        let state = self.peers.state();
-        if state.check_quorum("").is_err() {
-            Outcome::NoMajority
-        } else if state
-            .links
-            .faults()
-            .iter()
-            .any(|link| link.fault.is_down_at(cluster_ms()))
-        {
-            Outcome::LinksCut
-        } else if state.archive_problem().is_some() {
-            Outcome::ArchiveFailed
-        } else if state.leader().is_none() {
-            Outcome::NoLeader
-        } else {
-            Outcome::NoAnswer
-        }
     }
 
     fn report(&self, result: Result<(), ApiError>) {

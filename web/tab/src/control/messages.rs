@@ -49,6 +49,10 @@ impl Control {
                 self.follow_clock(done.at_ms);
                 peers.page.updates.publish(Update::Acted(done));
             }
+            TabMessage::Writes(at_ms, report) if peers.page.capabilities.disks => {
+                self.follow_clock(at_ms);
+                peers.page.updates.publish(Update::Writes(report));
+            }
             TabMessage::Heartbeat(sample) => peers.page.updates.publish(Update::Heartbeat(sample)),
             TabMessage::Close { tab } => {
                 if peers.connection().is_some_and(|it| it.tabs.tab == tab) {
@@ -63,6 +67,7 @@ impl Control {
             | TabMessage::CloseWindows
             | TabMessage::Release { .. }
                 if !peers.page.capabilities.disks => {}
+            TabMessage::Writes(..) => {}
             TabMessage::Window { node, departure_ms } => {
                 self.windows.on_window(from, node, departure_ms)
             }

@@ -184,6 +184,13 @@ impl Control {
             tabs,
             requests,
         });
+        // The clocks of a room's devices can be too far apart for one series of writes.
+        if peers.page.capabilities.disks {
+            peers
+                .page
+                .writes
+                .share_with(|at_ms, report| peers.send(TabMessage::Writes(at_ms, report)));
+        }
         self.on_record(&[]);
         peers.send(TabMessage::Hello);
         self.settings.open();

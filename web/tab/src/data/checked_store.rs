@@ -10,7 +10,6 @@ use tabraft::kv::page::{Page, Query};
 
 use super::checker::Checker;
 use super::store::{Store, StoreFuture, Watch};
-use super::timed_write::timed_write;
 use crate::state::PageState;
 use browser::clock::ticking_ms;
 use model::{CallOptions, Consistency, Update, Written};
@@ -32,20 +31,23 @@ impl CheckedStore {
         }
     }
 
-    /// Calls the store and reports how long it took.
-    fn timed<T: 'static>(&self, is_write: bool, answer: StoreFuture<T>) -> StoreFuture<T> {
+    /// Calls the store and reports how long it took. Only a write has options here.
+    fn timed<T: 'static>(
+        &self,
+        write: Option<CallOptions>,
+        answer: StoreFuture<T>,
+    ) -> StoreFuture<T> {
         let Some(page) = self.page else {
             return answer;
         };
         let began = ticking_ms();
         Box::pin(async move {
-            let answer = if is_write {
-                timed_write(page, answer).await?
-            } else {
-                answer.await?
+            let answer = match write {
+                Some(options) => page.writes.timed(options, answer).await?,
+                None => answer.await?,
             };
             page.updates.publish(Update::Done {
-                write: is_write,
+                write: write.is_some(),
                 latency_ms: ticking_ms() - began,
             });
             Ok(answer)
@@ -64,7 +66,7 @@ impl Store for CheckedStore {
                 Op::Delete { .. } => |existed| Return::Deleted { existed },
                 Op::Cas { .. } => Return::Swapped,
             };
-            let result = me.timed(true, me.store.write(op, options)).await;
+            let result = me.timed(Some(options), me.store.write(op, options)).await;
             me.checker.set_revisions(me.store.revisions());
             match &result {
                 Ok(written) => {
@@ -89,7 +91,7 @@ impl Store for CheckedStore {
                 true => Some(me.checker.invoked(&key, linear::Call::Get).await),
                 false => None,
             };
-            let result = me.timed(false, me.store.get(&key, options)).await;
+            let result = me.timed(None, me.store.get(&key, options)).await;
             me.checker.set_revisions(me.store.revisions());
             if let Some(invocation) = invocation {
                 match &result {
@@ -105,7 +107,7 @@ impl Store for CheckedStore {
     }
 
     fn page(&self, query: Query, options: CallOptions) -> StoreFuture<Page> {
-        self.timed(false, self.store.page(query, options))
+        self.timed(None, self.store.page(query, options))
     }
 
     fn watch(&self, changed: Rc<dyn Fn()>) -> Watch {

@@ -8,7 +8,6 @@ pub mod checked_store;
 pub mod checker;
 mod history;
 pub mod store;
-pub(crate) mod timed_write;
 
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;

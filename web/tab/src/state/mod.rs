@@ -5,6 +5,7 @@ pub mod events;
 pub mod notices;
 pub mod progress;
 pub mod updates;
+pub(crate) mod writes;
 
 use std::cell::{Ref, RefCell};
 
@@ -16,6 +17,7 @@ use self::events::Events;
 use self::notices::Notices;
 use self::progress::Progress;
 use self::updates::Updates;
+use self::writes::Writes;
 use crate::leak;
 use model::settings::{Settings, layers::Layers};
 use model::{ApiError, Code};
@@ -30,6 +32,7 @@ pub struct PageState {
     pub notices: Notices,
     pub events: Events,
     pub progress: Progress,
+    pub(crate) writes: &'static Writes,
     pub(crate) settings: RefCell<Layers>,
     /// Held while the page causes the faults that its address asks for. `tabraft.ready` waits for that.
     pub(crate) preparing: Mutex<()>,
@@ -48,6 +51,7 @@ impl PageState {
             notices: Notices::new(updates),
             events: Events::new(updates),
             progress: Progress::new(updates),
+            writes: Writes::new(updates, capabilities.time),
             settings: RefCell::new(settings),
             preparing: Mutex::default(),
             ready: RefCell::default(),

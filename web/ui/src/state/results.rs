@@ -99,8 +99,7 @@ impl Results {
         });
         Effect::new(move |_| {
             live.recorded.track();
-            // An outage grows while *Keep writing* waits, and ends with a commit. Neither needs a recorded event.
-            live.ledger.track();
+            live.wrote.track();
             live.present.track();
             me.has_input.track();
             me.update();

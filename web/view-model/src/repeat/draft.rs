@@ -25,6 +25,8 @@ const SETTLED_MS: f64 = 1_000.0;
 pub enum Remark {
     /// The list of actions no longer has the first ones.
     Dropped,
+    /// The original began without a leader, which a new cluster can't.
+    NoLeader,
     Lesson,
     Load,
     ClosedTab,
@@ -127,6 +129,9 @@ impl Draft {
             .learners
             .iter()
             .for_each(|id| self.add_member(*id, true));
+        if situation.leader == 0 && situation.faults != Faults::default() {
+            self.remark(Remark::NoLeader);
+        }
         self.reach(&situation.faults);
     }
 

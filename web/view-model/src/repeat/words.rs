@@ -114,6 +114,9 @@ pub fn remarks(capture: &Capture) -> Vec<String> {
             "An action has got no answer, so the link may not do what that action did."
         }
         Remark::OtherMembers => "Some changes of the members are left out.",
+        Remark::NoLeader => {
+            "Your cluster had no leader when the list began, but the link begins with one."
+        }
         Remark::Lesson => "Lessons and measurements are left out.",
         Remark::Load => "The generated load is left out.",
         Remark::ClosedTab => "A closed tab becomes a crash of its nodes.",

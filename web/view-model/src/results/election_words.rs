@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use tabraft::node::facts::CampaignCause;
 use tabraft::wire::RaftKind;
 
-use super::row::{Election, Forced, Row};
+use super::row::{Effect, Election, Forced, Row};
 use super::words::{Figure, Kind, RowText};
+use crate::history::writes::Outage;
 use crate::replay::failover::{Failover, SHORTEST_SHOWN_MS};
 use crate::settings::labels;
 use crate::text::figures::{count, grouped, seconds};
@@ -174,12 +175,29 @@ impl RowText {
         } else if downtime.counted_in.is_none() {
             self.add_time_without_leader(row);
         }
+        self.add_time_without_majority(row);
+    }
+
+    /// A closed row says this too, because it is known even if no tab was writing.
+    fn add_time_without_majority(&mut self, row: &Row) {
+        let Some(ms) = row
+            .without_majority_ms()
+            .filter(|ms| *ms >= SHORTEST_SHOWN_MS)
+        else {
+            return;
+        };
+        let sentence = match row.effects().any(|effect| *effect == Effect::NoMajority) {
+            true => format!("There was no majority for {}.", seconds(ms)),
+            false => format!("For {}, no majority could write to its disks.", seconds(ms)),
+        };
+        if let Some(brief) = &mut self.brief {
+            *brief = format!("{brief} {sentence}");
+        }
+        self.say(sentence);
     }
 
     fn add_outages(&mut self, row: &Row) {
         let downtime = &row.downtime;
-        let at_least = if downtime.is_complete() { "" } else { "≥ " };
-        let total = format!("{at_least}{}", seconds(downtime.total_ms()));
         let mut caption = "of downtime";
         if let stops @ 2.. = downtime.outages.len() as u64 {
             caption = "of downtime in all";
@@ -199,13 +217,17 @@ impl RowText {
                 seconds(ms)
             ));
         }
+        if !downtime.outages.iter().all(Outage::is_observed) {
+            let reason = "The downtime may have been longer, because for a while no write was sent, or the writing tab was stalled.";
+            self.details.push(reason.to_owned());
+        }
         if downtime.unobserved > 0 {
             self.details.push(format!(
-                "This tab recorded no writes during {} of the elections.",
+                "No writes were recorded during {} of the elections.",
                 downtime.unobserved
             ));
         }
-        self.figure = Some(figure(total, "downtime", caption.to_owned()));
+        self.figure = Some(figure(downtime.figure(), "downtime", caption.to_owned()));
     }
 
     fn add_time_without_leader(&mut self, row: &Row) {
@@ -219,9 +241,9 @@ impl RowText {
         };
         self.figure = Some(figure(seconds(ms), "until elected", caption));
         let reason = if row.downtime.unobserved == elections {
-            "This tab recorded no writes then, so it measured no downtime."
+            "No writes were recorded then, so no downtime was measured."
         } else {
-            "No write of this tab had to wait."
+            "No recorded write had to wait."
         };
         self.details.push(reason.to_owned());
     }

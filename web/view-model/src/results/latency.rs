@@ -1,4 +1,4 @@
-//! Gives the row of a slow disk the latency of this tab's writes before and after it. Such a disk often causes no election, and then
+//! Gives the row of a slow disk the latency of the writes before and after it. Such a disk often causes no election, and then
 //! the row has no downtime.
 
 use super::row::{Cause, Row};
@@ -44,12 +44,19 @@ pub(super) fn update(rows: &mut [Row], writes: &WriteSeries) {
     }
 }
 
-/// `None` if there are too few writes, or if some were merged and have lost their own latency.
+/// `None` if there are too few writes, or if some were merged and have lost their own latency. Two writes that began together
+/// keep theirs, as a group's lowest and highest.
 fn median_ms(groups: &[Group]) -> Option<f64> {
-    if groups.len() < WRITES_MIN || groups.iter().any(|group| group.writes > 1) {
+    if groups.len() < WRITES_MIN || groups.iter().any(|group| group.writes > 2) {
         return None;
     }
-    let mut all_ms = Vec::from_iter(groups.iter().map(|group| f64::from(group.slowest_ms)));
+    let latencies = |group: &Group| {
+        [group.slowest_ms, group.fastest_ms]
+            .into_iter()
+            .take(group.writes as usize)
+    };
+    let mut all_ms = Vec::from_iter(groups.iter().flat_map(latencies).map(f64::from));
     let middle = all_ms.len() / 2;
-    Some(*all_ms.select_nth_unstable_by(middle, f64::total_cmp).1)
+    all_ms.sort_by(f64::total_cmp);
+    all_ms.get(middle).copied()
 }

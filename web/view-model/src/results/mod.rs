@@ -19,6 +19,7 @@ mod election_words;
 mod label;
 mod latency;
 pub mod links;
+mod majority;
 pub mod markdown;
 pub mod numbers;
 mod recorded;
@@ -35,6 +36,7 @@ use self::numbers::Dropped;
 use self::reported::{Report, Series};
 use self::row::{Cause, Effect, Experiment, Row, RowId, SeriesKind};
 use crate::history::History;
+use crate::history::moment::PRESENT;
 use crate::write_result::UnansweredWrite;
 use model::recording::event::Occurrence;
 use model::settings::Settings;
@@ -211,7 +213,8 @@ impl Results {
         self.reports = reports;
         self.taken_back.clear();
         self.limit();
-        downtime::update(&mut self.rows, &history.writes);
+        let without_majority = self.row_without_majority(history, &self.reports, PRESENT);
+        downtime::update(&mut self.rows, &history.writes, without_majority);
         latency::update(&mut self.rows, &history.writes);
     }
 

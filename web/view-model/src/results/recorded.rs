@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use super::Results;
 use super::disks::{blocking_disks, fault_at};
 use super::links::LinkChange;
+use super::majority::can_commit;
 use super::reported::Report;
 use super::row::{Cause, Down, Effect, Members, Row};
 use crate::history::History;
@@ -35,6 +36,9 @@ impl Results {
                 self.read_snapshot(point, index, history, reports);
             }
             _ => {}
+        }
+        if matches!(point.what, What::Started | What::Paused | What::Links(_)) {
+            self.note_majority(history, reports, at_ms);
         }
         if let Some(status) = &point.checkpoint {
             self.add_members(at_ms, Members::of(status), history, reports);
@@ -227,11 +231,16 @@ impl Results {
         };
         let (cuts, mut rejoined) = (!change.cut.is_empty(), change.rejoined.clone());
         rejoined.extend(change.steadied_node);
+        // A node that only lacked its link to the leader was on no other side, but has campaigned all the same.
+        let hears_leader_again =
+            |(from, to): &(u64, u64)| (Some(*from) == change.leader).then_some(*to);
+        let reconnected = Vec::from_iter(change.healed.iter().filter_map(hears_leader_again));
         let row = self.add(at_ms, Cause::Links(change), reports);
         if cuts {
             self.add_harm(row, at_ms, history, reports);
         }
         self.add_relief(row, &rejoined, history, reports);
+        self.add_later_terms(row, &reconnected, history);
     }
 
     /// Adds what a fault has done to the leader and the majority.
@@ -268,9 +277,7 @@ impl Results {
         reports: &VecDeque<Report>,
     ) {
         let at_ms = self.rows[row].at_ms;
-        let could_commit = |at_ms| {
-            has_majority(history, at_ms) && blocking_disks(history, reports, at_ms).is_none()
-        };
+        let could_commit = |at_ms| can_commit(history, reports, at_ms);
         if let Some(hung) = blocking_disks(history, reports, at_ms) {
             self.add_effect(row, at_ms, Effect::TooFewDisks { hung });
         } else if could_commit(at_ms) && !could_commit(at_ms.next_down()) {
@@ -284,11 +291,21 @@ impl Results {
             if old.role == Role::Leader && members().any(|other| other.term > term) {
                 self.add_effect(row, at_ms, Effect::StillLeads { node, term });
             }
-            if members().any(|other| other.role == Role::Leader && other.term < term) {
-                self.add_effect(row, at_ms, Effect::Ahead { node, term });
-            }
             if old.commit < commit {
                 self.add_effect(row, at_ms, Effect::Behind { node, commit });
+            }
+        }
+        self.add_later_terms(row, returning, history);
+    }
+
+    /// Adds which of these nodes have a later term than a leader at the time of a repair.
+    fn add_later_terms(&mut self, row: usize, ids: &[u64], history: &History) {
+        let at_ms = self.rows[row].at_ms;
+        let status = history.status_at(at_ms, "").unwrap_or_default();
+        let members = || status.nodes.iter().filter(|node| node.member);
+        for &NodeStatus { id: node, term, .. } in members().filter(|node| ids.contains(&node.id)) {
+            if members().any(|other| other.role == Role::Leader && other.term < term) {
+                self.add_effect(row, at_ms, Effect::Ahead { node, term });
             }
         }
     }

@@ -267,7 +267,10 @@ impl Results {
                     self.add_effect(row, at_ms, Effect::LeaderHangs);
                 }
             }
-            Reported::Cause(cause) => _ = self.add(at_ms, cause.clone(), reports),
+            Reported::Cause(cause) => {
+                self.add(at_ms, cause.clone(), reports);
+                self.note_majority(history, reports, at_ms);
+            }
             // This must not change the row of an earlier end.
             Reported::Down(node, _) if !was_running(history, *node, at_ms) => {}
             // Only the recording has the order of crashes within a millisecond, on which their consequences depend.

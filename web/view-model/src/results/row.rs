@@ -178,6 +178,8 @@ pub enum Effect {
     LeaderHangs,
     /// Because of the repair, a running node reached a majority again.
     MajorityBack,
+    /// The majority that the cause had cost has returned, through a later repair.
+    MajorityReturned,
     Elected(Election),
     /// This crash has started an instant failover, whose time is in the row of the earlier fault that began the downtime.
     StartedFailover {

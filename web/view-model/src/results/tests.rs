@@ -348,7 +348,7 @@ fn a_lost_majority_and_its_return_are_told() {
         tab.rows(),
         [
             "Node 2 was paused. Node 1, the leader, kept its majority.",
-            "Node 3 crashed. That left no majority, so no write could be committed.",
+            "Node 3 crashed. That left no majority, so no write could be committed. There was no majority for 0.001 s.",
             "Node 2 was resumed. That brought a majority back.",
         ]
     );

@@ -98,7 +98,7 @@ impl RowText {
         text.add_downtime(row);
         if let Some(latency) = row.latency {
             let [before, after] = [latency.before_ms, latency.after_ms].map(duration_in_short);
-            text.say(format!("The median latency of this tab's acknowledged writes was {before} just before, and {after} just after."));
+            text.say(format!("The median latency of acknowledged writes was {before} just before, and {after} just after."));
         }
         text.title.push('.');
         text.label = super::label::label(row);

@@ -1,8 +1,8 @@
 //! Saves what a page has seen as a file, to look at it again later.
 //!
 //! The file is a frame of kind 5 that contains an [`Image`], the points, the known commands,
-//! the place of each status in the record, the previews, each status's disk fault, this tab's writes, and the rows of
-//! *What happened*, in postcard's encoding. Statuses and
+//! the place of each status in the record, the previews, each status's disk fault, the writes, the rows of
+//! *What happened*, and the [`named`] parts, in postcard's encoding. Statuses and
 //! sets of faulty links that several samples share are saved once, and samples refer to them by
 //! index. The types of [`model`] in it are part of the format. If you change one of them,
 //! raise the version of the kind in `src/frame.rs` (a test here reminds you), and keep the old type
@@ -12,11 +12,13 @@
 //! for its own history, in order of time, and finite. It leaves out any item that isn't, so that
 //! one bad value doesn't cost the whole file.
 
+mod named;
 mod old_commands;
 mod old_facts;
 mod old_links;
 mod old_points;
 mod old_versions;
+mod old_writes;
 mod once;
 pub mod recent;
 mod saved_readings;
@@ -28,13 +30,15 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use tabraft::frame::{self, FrameError, Kind, VERSION_OFFSET};
 
+use self::named::Named;
 use self::old_commands::CommandsV5;
 use self::old_facts::PointV6;
 use self::old_links::{LinksV8, PointV8};
 use self::old_points::PointV5;
 use self::old_versions::{
-    NodeV3, NodeV4, VERSION_3, VERSION_4, VERSION_5, VERSION_6, VERSION_7, VERSION_8,
+    NodeV3, NodeV4, VERSION_3, VERSION_4, VERSION_5, VERSION_6, VERSION_7, VERSION_8, VERSION_9,
 };
+use self::old_writes::WritesV9;
 use self::once::Once;
 use self::saved_readings::Image as ReadingsImage;
 use self::trace::Verdict;
@@ -166,7 +170,13 @@ pub fn encode<'a>(
     let mut commands = history.commands.list();
     commands.retain(is_command);
     let previews = Vec::from_iter(history.previews.iter());
-    let writes = Some(&history.writes);
+    let (groups, observations) = history.writes.parts();
+    let named = Named {
+        actions: history.actions.clone(),
+        observations,
+        has_writes_of_all_tabs: history.writes.is_shared,
+    }
+    .encode();
     let list = SavedList::new(rows, history);
     loop {
         let contents = (
@@ -176,8 +186,9 @@ pub fn encode<'a>(
             &places,
             &previews,
             &disk_faults,
-            writes,
+            groups,
             &list,
+            &named,
         );
         let file = frame::encode(Kind::Run, &contents);
         if file.len() <= Kind::Run.payload_max() || points.is_empty() {
@@ -222,7 +233,8 @@ impl Run {
     pub fn decode(bytes: &[u8]) -> Result<Self, FrameError> {
         let mut previews = Vec::<Arc<Preview>>::new();
         let mut disk_faults = Vec::<DiskFault>::new();
-        let (mut writes, mut list) = (None::<WriteSeries>, None::<SavedList>);
+        let (mut writes, mut actions) = (WriteSeries::default(), ActionList::default());
+        let mut list = None::<SavedList>;
         let alone = |image| (image, Vec::new(), Vec::new(), Vec::new());
         let (mut image, mut points, mut commands, places): Payload = match bytes.get(VERSION_OFFSET)
         {
@@ -265,9 +277,20 @@ impl Run {
                 (payload, previews, disk_faults) = frame::decode(Kind::Run, bytes)?;
                 upgrade(payload)
             }
+            Some(&VERSION_9) => {
+                let (payload, old, rows): (_, Option<WritesV9>, _);
+                (payload, previews, disk_faults, old, rows) = frame::decode(Kind::Run, bytes)?;
+                (writes, list) = (old.map(WriteSeries::from).unwrap_or_default(), Some(rows));
+                payload
+            }
             _ => {
-                let (payload, rows);
-                (payload, previews, disk_faults, writes, rows) = frame::decode(Kind::Run, bytes)?;
+                let (payload, groups, rows, json): (_, _, _, String);
+                (payload, previews, disk_faults, groups, rows, json) =
+                    frame::decode(Kind::Run, bytes)?;
+                let named = Named::decode(&json)?;
+                writes = WriteSeries::from_parts(groups, named.observations);
+                writes.is_shared = named.has_writes_of_all_tabs;
+                actions.merge(named.actions);
                 list = Some(rows);
                 payload
             }
@@ -285,8 +308,7 @@ impl Run {
         keep_last(&mut previews, PREVIEWS_MAX);
 
         let mut run = image.run().ok_or(FrameError::Contents)?;
-        run.history.writes = writes.unwrap_or_default();
-        run.history.writes.keep_sound();
+        (run.history.writes, run.history.actions) = (writes, actions);
         run.rows = list.map(SavedList::into_rows);
         if points.is_empty() {
             run.history.infer_points();

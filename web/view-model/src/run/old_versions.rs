@@ -18,6 +18,8 @@ pub const VERSION_7: u8 = 7;
 /// Up to version 8, [links don't flap](super::old_links), and nodes don't say which message raised their term. The timeline
 /// has no writes, and the list has only the rows that follow from the points.
 pub const VERSION_8: u8 = 8;
+/// Version 9 has [the writes of only one tab](super::old_writes), and no list of actions.
+pub const VERSION_9: u8 = 9;
 
 /// Version 3 has no error code. The string is the node's tab: postcard writes fields one after another, however they are nested.
 #[derive(Deserialize)]

@@ -2,16 +2,18 @@
 //! It leaves out the earlier values of keys, except for those in the nodes' previews.
 
 use std::collections::BTreeSet;
+use std::mem::take;
 use std::sync::Arc;
 
 use super::{About, Run};
 use crate::history::{History, SAMPLES_MAX, Sample};
 use model::Event;
 
-/// The most points, samples and previews that a new tab gets.
+/// The most points, samples, previews and dots of writes that a new tab gets.
 const POINTS_MAX: usize = 3_000;
 const SHARED_SAMPLES_MAX: usize = 200;
 const SHARED_PREVIEWS_MAX: usize = 512;
+const SHARED_WRITES_MAX: usize = 4_096;
 
 pub fn encode<'a>(history: &History, events: impl Iterator<Item = &'a Event>) -> Vec<u8> {
     let too_old = history.points.iter().nth_back(POINTS_MAX);
@@ -26,6 +28,8 @@ pub fn encode<'a>(history: &History, events: impl Iterator<Item = &'a Event>) ->
     );
     let mut recent = History {
         samples: history.samples.range(first..).cloned().collect(),
+        writes: history.writes.recent(SHARED_WRITES_MAX),
+        actions: history.actions.clone(),
         ..History::default()
     };
     let from_ms = recent
@@ -69,6 +73,8 @@ pub fn merge(history: &mut History, bytes: &[u8]) -> Vec<Event> {
     else {
         return Vec::new();
     };
+    history.writes.merge(take(&mut other.writes));
+    history.actions.merge(take(&mut other.actions));
     if !other.infers_points {
         let mut known = BTreeSet::new();
         known.extend(

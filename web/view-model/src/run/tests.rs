@@ -9,6 +9,7 @@ use crate::history::readings::tests::rows;
 use crate::history::readings::{ROWS_MAX, Source, Then};
 use crate::history::tests::led;
 use crate::history::writes::tests::series;
+use crate::history::writes::{Group, Groups};
 use crate::keys::past_remark::words;
 use crate::replay::tests::Script;
 use crate::results::conditions::settings_before;
@@ -124,8 +125,9 @@ type Contents = (
     Payload,
     Vec<Preview>,
     Vec<DiskFault>,
-    Option<WriteSeries>,
+    [Groups; 2],
     SavedList,
+    String,
 );
 
 fn saved() -> Vec<u8> {
@@ -355,9 +357,11 @@ fn a_bad_value_costs_its_own_item_and_not_the_file() {
     costs(&[], |(_, _, disk_faults, ..)| {
         disk_faults[0].delay_ms = -1.0
     });
-    let one_before_1970 = series([(-9.0, 5.0, true), (1_500.0, 5.0, true)]);
-    costs(&["writes"], |(.., writes, _)| {
-        *writes = Some(one_before_1970)
+    costs(&["writes"], |(.., [acknowledged, _], _, _)| {
+        let mut groups: Vec<Group> =
+            frame::decode(Kind::Run, &frame::encode(Kind::Run, acknowledged)).unwrap();
+        groups[0].from_ms = -9.0;
+        *acknowledged = frame::decode(Kind::Run, &frame::encode(Kind::Run, &groups)).unwrap();
     });
 }
 
@@ -398,7 +402,14 @@ fn a_recording_that_outgrows_the_format_loses_its_oldest_points() {
 #[test]
 fn a_released_recording_with_a_negative_latency_opens() {
     let file = include_bytes!("../../../../tests/released/f72d7d9f/negative_latency.tbrf");
-    let ((image, points, ..), ..): Contents = frame::decode(Kind::Run, file).expect("version 9");
+    type ContentsV9 = (
+        Payload,
+        Vec<Preview>,
+        Vec<DiskFault>,
+        Option<WritesV9>,
+        SavedList,
+    );
+    let ((image, points, ..), ..): ContentsV9 = frame::decode(Kind::Run, file).expect("version 9");
     let bad = image.rates.iter().find(|rate| rate.median_ms < 0.0);
     let bad = bad.expect("no latency is negative");
 
@@ -454,9 +465,9 @@ fn the_format_is_that_of_its_version() {
     let mut contents: Contents = frame::decode(Kind::Run, &saved()).expect("an image");
     contents.4 = SavedList::default();
     let bytes = frame::encode(Kind::Run, &contents);
-    assert_eq!(Kind::Run.version(), 9);
+    assert_eq!(Kind::Run.version(), 10);
     let checksum = u32::from_le_bytes([bytes[12], bytes[13], bytes[14], bytes[15]]);
-    assert_eq!((bytes.len(), checksum), (1_119, 1_043_624_837));
+    assert_eq!((bytes.len(), checksum), (1_343, 138_594_756));
 }
 
 /// The same history, saved by builds that wrote versions 3 and 4.

@@ -1,4 +1,4 @@
-//! The timeline: this tab's writes, the downtime, each node's role and faults, and the rows of the list, on one time axis.
+//! The timeline: the writes, the downtime, each node's role and faults, and the rows of the list, on one time axis.
 //!
 //! [`Timeline`] says what is true of a span of time. [`layout`] places that in a given size, and [`svg`] draws it. The page and
 //! the saved picture ([`report`]) show the same drawing.
@@ -14,11 +14,14 @@ pub mod svg;
 use self::lanes::Lane;
 use self::marks::Mark;
 use crate::history::History;
-use crate::history::writes::{Group, Outage};
+use crate::history::writes::{Group, LAG_MAX_MS, Outage};
 use crate::results::row::Row;
+use crate::text::figures::{count, seconds};
 use crate::time_bar::axis::Span;
 use crate::time_bar::bands::Phase;
-use model::experiments::ledger::WAIT_MIN_MS;
+
+/// Shorter stalls in one picture aren't worth a sentence, in milliseconds.
+const STALLED_MIN_MS: f64 = 1_000.0;
 
 pub struct Timeline<'a> {
     pub span: Span,
@@ -28,6 +31,11 @@ pub struct Timeline<'a> {
     /// The writes that have failed, or have got no answer in time.
     pub failed: &'a [Group],
     pub outages: Vec<Outage>,
+    /// The times in which no tab was both writing and awake. It is empty if there are no writes at all.
+    pub unknown: Vec<(f64, f64)>,
+    /// How much of those times the writing tab was stalled.
+    stalled_ms: f64,
+    is_shared: bool,
     pub lanes: Vec<Lane>,
     pub marks: Vec<Mark>,
 }
@@ -37,19 +45,49 @@ impl<'a> Timeline<'a> {
         let Span { from_ms, to_ms } = span;
         let lanes = lanes::lanes(history, span);
         let wins_ms = wins_ms(&lanes, span);
-        // A short downtime without an election is just a slow write.
-        let is_shaded =
-            |outage: &Outage| outage.length_ms() >= WAIT_MIN_MS || has_election(outage, &wins_ms);
+        let writes = &history.writes;
+        let mut outages = writes.outages(from_ms, to_ms);
+        outages.retain(|outage| has_election(outage, &wins_ms) || writes.is_notable(outage));
+        // The reports about the last moments may be on their way.
+        let is_awaited = |&(since_ms, until_ms): &(f64, f64)| {
+            until_ms - since_ms < LAG_MAX_MS && writes.observed(until_ms, f64::INFINITY).is_empty()
+        };
         let rows = rows.iter().filter(|row| span.holds(row.at_ms));
-        Self {
+        let mut timeline = Self {
             span,
             zero_ms: 0.0,
-            acknowledged: history.writes.acknowledged(from_ms, to_ms),
-            failed: history.writes.failed(from_ms, to_ms),
-            outages: Vec::from_iter(history.writes.outages(from_ms, to_ms).filter(is_shaded)),
+            acknowledged: writes.acknowledged(from_ms, to_ms),
+            failed: writes.failed(from_ms, to_ms),
+            outages,
+            unknown: Vec::new(),
+            stalled_ms: writes.stalled_ms(from_ms, to_ms),
+            is_shared: writes.is_shared,
             lanes,
             marks: rows.map(Mark::new).collect(),
+        };
+        if timeline.has_writes() {
+            timeline.unknown.extend(
+                writes
+                    .unknown(from_ms, to_ms)
+                    .filter(|gap| !is_awaited(gap)),
+            );
         }
+        timeline
+    }
+
+    /// Says whose writes these are, or else why a part of the time is unknown.
+    pub fn remark(&self) -> String {
+        match (self.stall(), self.is_shared) {
+            (Some(stall), _) => stall,
+            (None, true) => "These are the writes of all tabs.".to_owned(),
+            (None, false) => "These are only this tab's writes.".to_owned(),
+        }
+    }
+
+    fn stall(&self) -> Option<String> {
+        let time = seconds(self.stalled_ms);
+        (self.stalled_ms >= STALLED_MIN_MS)
+            .then(|| format!("The writing tab was too busy or frozen for {time}."))
     }
 
     pub fn has_writes(&self) -> bool {
@@ -58,13 +96,15 @@ impl<'a> Timeline<'a> {
 
     /// What the picture shows, for people who can't see it.
     pub fn description(&self) -> String {
-        use crate::text::figures::{count, seconds};
         let writes = |groups: &[Group]| groups.iter().map(|group| u64::from(group.writes)).sum();
         if !self.has_writes() {
-            return "This tab recorded no writes in this time.".to_owned();
+            return "No writes were recorded in this time.".to_owned();
         }
-        let longest_ms = self.outages.iter().map(Outage::length_ms).reduce(f64::max);
-        let downtime = longest_ms.map_or("No downtime is marked.".to_owned(), |ms| {
+        let longest = self
+            .outages
+            .iter()
+            .max_by(|one, other| one.length_ms().total_cmp(&other.length_ms()));
+        let downtime = longest.map_or("No downtime is marked.".to_owned(), |longest| {
             let wins_ms = wins_ms(&self.lanes, self.span);
             let elected = self.outages.iter().filter(|it| has_election(it, &wins_ms));
             // On a slow disk, there are many short ones, which the rows of elections don't count.
@@ -75,14 +115,23 @@ impl<'a> Timeline<'a> {
                 _ => String::new(),
             };
             let shaded = count(self.outages.len() as u64, "downtime is", "downtimes are");
-            format!("{shaded} shaded{which}. The longest took {}.", seconds(ms))
+            let at_least = if longest.is_exact() { "" } else { "at least " };
+            format!(
+                "{shaded} shaded{which}. The longest took {at_least}{}.",
+                seconds(longest.length_ms())
+            )
         });
+        let whose = if self.is_shared { "" } else { " of this tab" };
+        let stall = self
+            .stall()
+            .map(|stall| format!(" {stall}"))
+            .unwrap_or_default();
         format!(
-            "{} acknowledged, and {} failed or got no answer. {downtime}",
+            "{} acknowledged, and {} failed or got no answer. {downtime}{stall}",
             count(
                 writes(self.acknowledged),
-                "write of this tab was",
-                "writes of this tab were"
+                &format!("write{whose} was"),
+                &format!("writes{whose} were")
             ),
             writes(self.failed),
         )

@@ -10,7 +10,7 @@ use super::layout::{LINE, Layout};
 use super::marks::{self, MARK_SIZE, Placed, Tone};
 use crate::history::writes::Outage;
 use crate::results::row::RowId;
-use crate::text::figures::{duration_in_short, seconds};
+use crate::text::figures::duration_in_short;
 use crate::text::node_names::name;
 use crate::text::time::FormatTime;
 use crate::time_bar::bands::{Phase, Stretch};
@@ -22,6 +22,8 @@ const HALO: &str = r##"class="stroke-surface" stroke="#ffffff" stroke-width="3" 
 /// The room for a legend's symbol, and between two entries.
 const SYMBOL: f64 = 18.0;
 const BETWEEN: f64 = 10.0;
+/// The distance between the lines of a hatching.
+const HATCH: f64 = 7.0;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Drawing {
@@ -42,6 +44,7 @@ pub fn draw(
     let marks = marks::place(&timeline.marks, &layout);
     let mut canvas = Canvas::default();
     draw_shades(&mut canvas, &timeline.outages, &layout);
+    draw_unknown(&mut canvas, &timeline.unknown, &layout);
     draw_axes(&mut canvas, &layout, timeline.zero_ms, time);
     draw_lines(&mut canvas, &marks, chosen, &layout);
     draw_writes(&mut canvas, timeline, &layout);
@@ -81,6 +84,37 @@ fn draw_shades(canvas: &mut Canvas, outages: &[Outage], layout: &Layout) {
     });
 }
 
+/// These cover the shade of an outage that has a gap. Gaps that are too narrow to see are left out.
+fn draw_unknown(canvas: &mut Canvas, unknown: &[(f64, f64)], layout: &Layout) {
+    let y = layout.failed_y - 6.0..layout.scale.end + 4.0;
+    canvas.group(r#"data-part="unknown""#, |canvas| {
+        let extents = unknown
+            .iter()
+            .map(|&(from_ms, to_ms)| extent(layout, from_ms, to_ms, 0.0));
+        extents
+            .filter(|x| x.end - x.start >= 1.0)
+            .for_each(|x| draw_hatched(canvas, x, y.clone()));
+    });
+}
+
+/// Diagonal lines differ from both health and downtime, also without colours.
+fn draw_hatched(canvas: &mut Canvas, x: Range<f64>, y: Range<f64>) {
+    canvas.rect(x.clone(), y.clone(), 0.0, canvas::SURFACE);
+    let (height, mut path) = (y.end - y.start, String::new());
+    // Each line rises from a point on the bottom edge, and is cut off at the sides.
+    let mut foot = ((x.start - height) / HATCH).ceil() * HATCH;
+    while foot < x.end {
+        let (left, right) = (foot.max(x.start), (foot + height).min(x.end));
+        path += &format!(
+            "M{left:.1} {:.1}L{right:.1} {:.1}",
+            y.end - (left - foot),
+            y.end - (right - foot)
+        );
+        foot += HATCH;
+    }
+    canvas.group(PALE, |canvas| canvas.stroke(&path, 1.0, canvas::MUTED));
+}
+
 /// Longer downtimes get their labels first. A label stands at the height of a write that has waited so long.
 fn draw_downtimes(canvas: &mut Canvas, outages: &[Outage], layout: &Layout) {
     let mut outages = outages.to_vec();
@@ -90,8 +124,7 @@ fn draw_downtimes(canvas: &mut Canvas, outages: &[Outage], layout: &Layout) {
         &format!(r#"data-part="downtimes" {BOLD} {HALO}"#),
         |canvas| {
             for outage in outages.iter().take(200) {
-                let at_least = if outage.is_over { "" } else { "≥ " };
-                let label = format!("{at_least}{}", seconds(outage.length_ms()));
+                let label = outage.figure();
                 let x = extent(layout, outage.from_ms, outage.to_ms, 2.0);
                 if let Some(middle) = taken.take(x.start.midpoint(x.end), &label, &layout.axis) {
                     let y = (layout.y(outage.length_ms()) - 10.0).max(layout.scale.start - 3.0);
@@ -339,6 +372,7 @@ enum Symbol {
     Range,
     Cross,
     Shade,
+    Unknown,
     Fault,
     LinkUp,
     Phase(Phase),
@@ -367,6 +401,11 @@ fn legend(timeline: &Timeline, width: f64) -> Vec<Vec<(Symbol, &'static str)>> {
             !timeline.outages.is_empty(),
             Symbol::Shade,
             "no write was acknowledged",
+        ),
+        (
+            !timeline.unknown.is_empty(),
+            Symbol::Unknown,
+            "unknown: no tab could measure",
         ),
         (has_faults, Symbol::Fault, "faulty link or disk"),
         (has_flapping, Symbol::LinkUp, "flapping link is up"),
@@ -427,6 +466,7 @@ fn draw_legend(canvas: &mut Canvas, lines: &[Vec<(Symbol, &str)>], layout: &Layo
                     canvas.rect(across.clone(), down, 0.0, canvas::BAD_FILL);
                     canvas.rect(across, y + 3.0..y + 5.0, 0.0, canvas::BAD);
                 }
+                Symbol::Unknown => draw_hatched(canvas, across, down),
                 Symbol::Fault => canvas.rect(across, y - 1.5..y + 1.5, 0.0, canvas::BAD),
                 Symbol::LinkUp => canvas.group(PALE, |canvas| {
                     canvas.rect(across, y - 1.5..y + 1.5, 0.0, canvas::BAD)

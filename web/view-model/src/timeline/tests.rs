@@ -92,7 +92,7 @@ fn no_label_stands_on_the_shade_of_a_longer_downtime() {
         (50_000.0, 350.0, true),
     ]);
     let svg = draw(&history, MINUTE, SIZE).svg;
-    let has = |label| svg.contains(&format!(">{label} s<"));
+    let has = |label| svg.contains(&format!("{label} s<"));
     assert_eq!(["0.34", "20.00", "0.35"].map(has), [false, true, true]);
 }
 
@@ -143,6 +143,14 @@ fn a_downtime_without_an_end_is_a_lower_bound() {
     history.writes = series([(5_000.0, 5_000.0, false)]);
     let svg = draw(&history, MINUTE, SIZE).svg;
     assert!(svg.contains(">≥ 5.00 s<") && svg.contains(">failed or no answer<"));
+    let timeline = Timeline::new(&history, &[], MINUTE);
+    assert!(
+        timeline
+            .description()
+            .ends_with("The longest took at least 5.00 s.")
+    );
+    assert_eq!(timeline.unknown, [(0.0, 5_000.0), (10_000.0, 60_000.0)]);
+    assert!(svg.contains(">unknown: no tab could measure<"));
 }
 
 #[test]
@@ -241,4 +249,20 @@ fn a_saved_picture_says_that_rows_were_dropped() {
     assert!(!file(&rows).contains("dropped"));
     rows.iter_mut().for_each(|row| row.number += 10);
     assert!(file(&rows).contains("dropped 10 older rows"));
+}
+
+#[test]
+fn a_starved_tab_says_so_and_shades_nothing() {
+    use crate::history::writes::tests::{of_reports, reports, steady_writes};
+    use model::account::write_log::Target;
+
+    let mut history = failover();
+    let writes = steady_writes(0.0, 9_000.0, 0.0..0.0);
+    history.writes = of_reports(&reports(writes, Target::Cluster, 2_001.0..5_000.0));
+    let timeline = Timeline::new(&history, &[], MINUTE);
+    assert_eq!(timeline.outages, []);
+    assert_eq!(
+        timeline.remark(),
+        "The writing tab was too busy or frozen for 3.00 s."
+    );
 }

@@ -4,13 +4,14 @@
 use std::collections::BTreeMap;
 
 use fastrand::Rng;
+use model::account::write_log::{Target, WriteEnd};
 use model::recording::message::CLIENT;
 use model::recording::point::{Ending, Point, What};
 use model::recording::preview::Preview;
 use model::recording::turn::{Cause, Turn};
 use model::worker::host::recorder::{Recorder, is_for};
 use model::worker::report::status_of;
-use model::{FaultyLink, NodeStatus, State, WriteEvent};
+use model::{FaultyLink, NodeStatus, State};
 use tabraft::node::{Event, Rules};
 use tabraft::sim::World;
 use tabraft::sim::agenda::{EventId, Happening};
@@ -443,7 +444,8 @@ impl Cluster {
     /// The first page takes the writes of all clients for its own.
     fn record_writes(&mut self, now_ms: u64) {
         let page = &mut self.pages[0];
-        let at_ms = page.origin_ms + now_ms as f64;
+        page.log
+            .advance(page.origin_ms + now_ms as f64, f64::INFINITY);
         let all = &self.world.history.requests;
         let new =
             (self.seen_requests..all.len()).filter(|at| matches!(all[*at].ask, Ask::Write { .. }));
@@ -455,7 +457,7 @@ impl Cluster {
             };
             self.truth.writes.insert(position, write);
             self.open_writes.push(position);
-            page.history.writes.handle(WriteEvent::Sent { at_ms });
+            page.log.on_sent(Target::Cluster);
         }
         self.seen_requests = all.len();
         self.open_writes.retain(|position| {
@@ -465,14 +467,13 @@ impl Cluster {
             let write = self.truth.writes.get_mut(position).expect("it was sent");
             let sent_ms = page.origin_ms + write.sent_ms as f64;
             write.ended_ms = Some(now_ms);
-            page.history
-                .writes
-                .handle(if let Answer::Applied(_) = answered.answer {
-                    write.acknowledged_ms = Some(now_ms);
-                    WriteEvent::Acknowledged { sent_ms, at_ms }
-                } else {
-                    WriteEvent::Failed { sent_ms, at_ms }
-                });
+            let end = if let Answer::Applied(_) = answered.answer {
+                write.acknowledged_ms = Some(now_ms);
+                WriteEnd::Acknowledged
+            } else {
+                WriteEnd::Failed
+            };
+            page.log.on_end(Target::Cluster, sent_ms, end);
             false
         });
     }

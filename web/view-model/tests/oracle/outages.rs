@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use model::account::write_log::WAIT_MIN_MS;
 use model::recording::point::What;
 use tabraft::node::Rules;
 use tabraft::sim::campaign::Scenario;
 use tabraft::sim::client::Plan;
 use tabraft::sim::nemesis::{Strike, Timed, Who};
 use tabraft::wire::Role;
-use view_model::history::writes::{OUTAGE_MIN_MS, Outage};
+use view_model::history::writes::Outage;
 use view_model::results::row::{Election, Forced, Row};
 use view_model::results::words::RowText;
 use view_model::text::figures::seconds;
@@ -111,7 +112,7 @@ pub fn check_downtime(truth: &Truth, page: &Page, error_ms: f64) -> Result<(), S
         );
         // No write was acknowledged around the victory, although one was waiting all that time.
         let has_stopped_writes = |won_ms: f64| {
-            let margin_ms = error_ms + OUTAGE_MIN_MS;
+            let margin_ms = error_ms + WAIT_MIN_MS;
             let (from, to) = (
                 (real_ms(won_ms) - margin_ms) as u64,
                 (real_ms(won_ms) + 1.0) as u64,

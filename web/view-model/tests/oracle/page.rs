@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use fastrand::Rng;
+use model::account::write_log::WriteLog;
 use model::cluster::state::{ClusterRecord, ClusterState};
 use model::recording::point::{Ending, Point, What};
 use model::{NodeStatus, Status};
@@ -24,6 +25,7 @@ pub enum Report {
 pub struct Page {
     pub history: History,
     pub results: Results,
+    pub log: WriteLog,
     state: ClusterState,
     /// What its clock shows at the beginning of the run.
     pub origin_ms: f64,
@@ -43,6 +45,7 @@ impl Page {
         Self {
             history,
             results,
+            log: WriteLog::default(),
             state,
             origin_ms,
             delay_max_ms: [2, 50, 800][rng.usize(..3)],
@@ -81,7 +84,10 @@ impl Page {
                 }
             }
         }
-        self.history.writes.advance(clock_ms);
+        self.log.advance(clock_ms, f64::INFINITY);
+        self.log
+            .take()
+            .inspect(|report| self.history.writes.add(report));
         self.history
             .record(clock_ms, &self.state.status("", &[]), &[]);
         let changed_ms = self.history.points.take_changed_ms();

@@ -81,7 +81,7 @@ pub fn check_saved(page: &Page, saved: &Run) -> Result<(), String> {
     );
     let [live, opened] =
         [&page.history, &saved.history].map(|it| it.writes.outages(0.0, f64::INFINITY));
-    ensure!(live.eq(opened), "the saved outages differ");
+    ensure!(live == opened, "the saved outages differ");
     Ok(())
 }
 
@@ -199,7 +199,7 @@ impl Check<'_> {
                 let later = self.fact_at(by, row.at_ms).node.term;
                 then.role == Role::Leader && now.role != Role::Leader && then.term < later && later <= now.term
             },
-            Effect::MajorityBack => any_majority(at_ms.next_down()) != Some(true) && any_majority(at_ms) != Some(false),
+            Effect::MajorityBack | Effect::MajorityReturned => any_majority(at_ms.next_down()) != Some(true) && any_majority(at_ms) != Some(false),
             Effect::Elected(election) => self.is_true_election(election, at_ms, row),
             &Effect::SteppedDown { node, is_by_itself } => {
                 let (old, new) = (self.fact_at(node, at_ms.next_down()).turn.epoch, self.fact_at(node, at_ms));

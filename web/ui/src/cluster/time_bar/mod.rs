@@ -91,6 +91,7 @@ impl View {
             live.faults.track();
             live.events.track();
             live.pace.track();
+            live.wrote.track();
             live.virtual_time.with(|_| ());
             has_news.set_value(true);
         });
@@ -107,7 +108,7 @@ impl View {
                 (_, false) => DRAW_EVERY_IDLE_MS,
             };
             let gone_on =
-                clock::cluster_ms() - span.to_ms >= least_ms.max(span.length_ms() * PIXEL);
+                clock::recording_ms() - span.to_ms >= least_ms.max(span.length_ms() * PIXEL);
             // Simulated time may stand still, or go back.
             let gone_on = gone_on || player.shown.capabilities.time && has_news.get_value();
             // Until a node is drawn, the panel doesn't have its final height.

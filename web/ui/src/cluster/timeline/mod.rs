@@ -1,4 +1,4 @@
-//! *Timeline*: this tab's writes, the nodes' roles and the rows of the list on one time axis. [`view_model::timeline`] draws it.
+//! *Timeline*: the writes, the nodes' roles and the rows of the list on one time axis. [`view_model::timeline`] draws it.
 //!
 //! - [`plot`] shows the drawing, and lets people choose a row, a moment or a span in it
 //! - [`save`] saves it as a picture
@@ -135,7 +135,7 @@ fn NoWrites(sources: Sources, action: ActionStatus) -> impl IntoView {
         });
     };
     view! {
-        <p>"This tab recorded no writes in this time, so there is no downtime to show."</p>
+        <p>"No writes were recorded in this time, so there is no downtime to show."</p>
         <button type="button" data-testid="timeline-write" hidden=player.shown.viewing on:click=start>
             {if has_counter { label!(keep_writing) } else { "Start a load" }}
         </button>

@@ -26,6 +26,7 @@ const SPAN_MIN_MS: f64 = 50.0;
 struct Drawn {
     drawing: Drawing,
     description: String,
+    remark: String,
     has_writes: bool,
 }
 
@@ -77,6 +78,7 @@ pub fn Plot(
                     time_of_day,
                 ),
                 description: timeline.description(),
+                remark: timeline.remark(),
                 has_writes: timeline.has_writes(),
             }
         })
@@ -125,7 +127,10 @@ pub fn Plot(
             let words = player.history(|history| picture::words(history, at_ms));
             format!("{}: {words}.", time_of_day(at_ms))
         }
-        None => "These are this tab's writes. Click to look back, or drag to zoom.".to_owned(),
+        None => format!(
+            "{} Click to look back, or drag to zoom.",
+            drawn.read().remark
+        ),
     };
     let mark_ids = move || {
         Vec::from_iter(

@@ -6,10 +6,11 @@ use crate::state::live::Client;
 use crate::state::load_form::LoadForm;
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
-use model::experiments::ledger::{Ledger, Outcome};
+use model::experiments::ledger::Ledger;
 use model::experiments::write_rate::WriteRate;
 use model::{ClusterAction, label};
-use view_model::counter::{Doubt, Verdict, bars, details, remark, total};
+use view_model::counter::seconds::Bar;
+use view_model::counter::{Doubt, Verdict, details, total};
 use view_model::summary::{Help, Summary};
 
 #[component]
@@ -44,10 +45,11 @@ pub fn Counter(
     let total = Memo::new(move |_| total(&ledger.read(), verdict.get()));
     let tone = move || match verdict.get() {
         Verdict::Lost(_) => "bad",
-        _ if ledger.read().is_waiting() => "warn",
+        _ if ledger.read().is_waiting => "warn",
         Verdict::NoneLost => "good",
         _ => "",
     };
+    let seconds = shown.seconds_of_writes();
     let claims = move || {
         ledger.with(|ledger| {
             format!(
@@ -55,20 +57,15 @@ pub fn Counter(
                 ledger.is_on,
                 ledger.saved,
                 ledger.lost,
-                ledger.periods.back().map(|last| last.0),
+                seconds.read().cause,
                 verdict.get()
             )
         })
     };
     let is_explained = RwSignal::new(false);
-    let bar = |outcome: Outcome| {
-        view! {
-            <i
-                class:waits=outcome.is_wait()
-                class:skipped=outcome == Outcome::Skipped
-                class:lost=outcome == Outcome::Lost
-            ></i>
-        }
+    let bars = Memo::new(move |_| seconds.read().bars.clone());
+    let bar = |bar: Bar| {
+        view! { <i class:waits=bar == Bar::Downtime class:skipped=bar == Bar::Unknown class:lost=bar == Bar::Lost></i> }
     };
     view! {
         <div class="counter" class:past=move || shown.is_past() data-testid="counter" data-claims=claims>
@@ -85,7 +82,7 @@ pub fn Counter(
                 {label!(keep_writing)}
             </button>
             {move || (offers_rates && is_on.get()).then(|| view! { <Rate client ledger action /> })}
-            <Show when=move || { is_on.get() || !ledger.read().periods.is_empty() || ledger.read().saved > 0 }>
+            <Show when=move || { is_on.get() || ledger.read().saved > 0 || ledger.read().ticked_ms() > 0.0 }>
                 <button
                     class=move || format!("bare total {}", tone())
                     type="button"
@@ -98,9 +95,9 @@ pub fn Counter(
                     {total}
                 </button>
                 <p class="seconds" aria-hidden="true">
-                    {move || bars(&ledger.read()).into_iter().map(bar).collect_view()}
+                    {move || bars.get().into_iter().map(bar).collect_view()}
                 </p>
-                <p class="wait">{move || remark(&ledger.read(), ledger.read().rate, browser::clock::wall_ms())}</p>
+                <p class="wait" data-testid="counter-downtime">{move || seconds.read().remark.clone()}</p>
                 <p class="explained" data-testid="counter-details" hidden=move || !is_explained.get()>
                     {move || is_explained.get().then(|| details(&ledger.read()))}
                 </p>

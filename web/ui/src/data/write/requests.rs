@@ -238,7 +238,7 @@ pub fn asked_node(client: Client) -> u64 {
 }
 
 fn of_counter(ledger: &Ledger) -> Option<Request> {
-    let (count, outcome) = if ledger.is_waiting() {
+    let (count, outcome) = if ledger.is_waiting {
         (ledger.count + 1, Outcome::Waiting)
     } else {
         (ledger.stored_count()?, Outcome::Saved)

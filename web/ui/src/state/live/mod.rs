@@ -130,6 +130,8 @@ pub struct Live {
     pub rows: RwSignal<Vec<Row>>,
     /// Notifies when it has new points, marks or commands.
     pub recorded: Trigger,
+    /// Notifies when it has new writes.
+    pub wrote: Trigger,
     /// Notifies when a simulated cluster has gone to another moment.
     pub jumped: Trigger,
     /// Is set after each election: whether this page had seen another leader before.
@@ -167,12 +169,14 @@ impl Live {
             history: StoredValue::default(),
             rows: RwSignal::default(),
             recorded: Trigger::new(),
+            wrote: Trigger::new(),
             jumped: Trigger::new(),
             entries_in_view: StoredValue::default(),
             elected: RwSignal::default(),
         };
         live.history.write_value().is_fine = cluster.page.capabilities.time;
         live.history.write_value().infers_points = !cluster.page.capabilities.control;
+        live.history.write_value().writes.is_shared = cluster.page.capabilities.disks;
         live.add_events(cluster.page.events.since(0));
         live
     }
@@ -181,9 +185,7 @@ impl Live {
     pub fn record(self) {
         let now_ms = clock::cluster_ms();
         let (status, faults) = (self.status.read_untracked(), self.faults.read_untracked());
-        let mut history = self.history.write_value();
-        history.record(now_ms, &status, &faults);
-        history.writes.advance(now_ms);
+        self.history.write_value().record(now_ms, &status, &faults);
     }
 
     /// The leader, a checksum of the nodes' states and epochs, and how many links are faulty.

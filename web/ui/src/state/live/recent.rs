@@ -46,6 +46,7 @@ impl RecentRecord for Live {
         self.events.update(|list| events::add(list, earlier));
 
         self.redraw();
+        self.wrote.notify();
         let lanes = &self.history.read_value().points.lanes;
         lanes
             .ids()

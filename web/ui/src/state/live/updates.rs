@@ -82,7 +82,13 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
             model::Update::Reset => reports.reset.set(updates.cluster.reset.stage()),
             // The next step of the work may block the page.
             model::Update::Progress => reports.work.set(cluster.page.progress.get()),
-            model::Update::Write(event) => live.history.write_value().writes.handle(*event),
+            model::Update::Writes(report) => {
+                live.history.write_value().writes.add(report);
+                // Drawing just after a crash would delay the failover. The next frame shows the report then.
+                if clock::ticking_ms() >= live.rests_until_ms.get_value() {
+                    live.wrote.notify();
+                }
+            }
             model::Update::Acted(done) => live.history.write_value().actions.add((**done).clone()),
             model::Update::Ledger => {
                 if let Some(control) = updates.cluster.kind.control() {
@@ -180,11 +186,6 @@ impl Updates {
     }
 
     fn set_moment(&self) {
-        self.live
-            .history
-            .write_value()
-            .writes
-            .advance(clock::cluster_ms());
         let moment = self.cluster.time.moment();
         // Coming events redraw the diagram at once. The other views must keep up with it.
         if moment.as_ref().is_some_and(|it| !it.coming.is_empty()) {

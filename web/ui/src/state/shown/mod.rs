@@ -32,6 +32,7 @@ use model::worker::inside::DiskPage;
 use model::{FaultyLink, NodeStatus, Status};
 use tab::kinds::facts::NodeFacts;
 use tab::state::capabilities::Capabilities;
+use view_model::counter::seconds::Seconds;
 use view_model::history::History;
 use view_model::history::moment::PRESENT;
 use view_model::history::pace::Pace;
@@ -309,6 +310,24 @@ impl Shown {
     /// Makes the caller run again when a simulated cluster has gone to another moment.
     pub fn track_jumps(self) {
         self.live.jumped.track();
+    }
+
+    /// The bars of *Keep writing*. Like its switch, they are about the present.
+    pub fn seconds_of_writes(self) -> Memo<Seconds> {
+        let live = self.live;
+        Memo::new(move |_| {
+            let ledger = live.ledger.read();
+            if !ledger.is_on && ledger.ticked_ms() == 0.0 {
+                return Seconds::default();
+            }
+            live.wrote.track();
+            Seconds::new(
+                &live.history.read_value(),
+                &live.rows.read(),
+                &ledger,
+                browser::clock::recording_ms(),
+            )
+        })
     }
 
     /// How fast this tab's calls were answered.

@@ -1,149 +1,139 @@
-//! This tab's writes, in bounded memory: when each began, how long it took, and when none was acknowledged.
+//! The cluster's writes, in bounded memory: when each began, how long it took, and when none was acknowledged.
 //!
-//! All times are in milliseconds on the cluster's clock, which is Unix time or the time of a simulation.
+//! It is made from the [reports](model::account::write_log) of all tabs. Every view takes its downtime from here. All times are in
+//! milliseconds on the recording's clock, which is Unix time or the time of a simulation.
 
 mod groups;
+mod outages;
+mod spans;
 
-use serde::{Deserialize, Serialize};
+pub use self::groups::{GROUPS_MAX, Groups};
+pub use self::outages::{Observations, Outage, WAITS_MAX, downtime_figure};
+pub use model::account::write_group::Group;
+use model::account::write_log::{PAUSE_MAX_MS, REPORT_EVERY_MS, Span, WriteReport};
 
-use self::groups::Groups;
-pub use self::groups::{GROUPS_MAX, Group};
-use crate::history::limits::{is_moment, keep_in_order, keep_last};
-use model::WriteEvent;
-use model::experiments::ledger::writes::Waits;
+/// A shorter outage is just a slow write, unless it has an election.
+const NOTABLE_MS: f64 = 250.0;
+/// So is one that is shorter than this many usual latencies.
+const NOTABLE_LATENCIES: f64 = 3.0;
+/// The usual latency is the lowest of this many writes, among those of this many milliseconds.
+const USUAL_WRITES: usize = 3;
+const USUAL_WITHIN_MS: f64 = 10_000.0;
+/// What is known of a tab that keeps writing can be this many milliseconds behind.
+pub const LAG_MAX_MS: f64 = PAUSE_MAX_MS + 2.0 * REPORT_EVERY_MS;
 
-/// Every write has to wait a little. A shorter time without an acknowledgement isn't kept as an outage.
-pub const OUTAGE_MIN_MS: f64 = 15.0;
-/// If there are more outages, the shorter half is dropped.
-pub const OUTAGES_MAX: usize = 4_096;
-/// *Keep writing* makes at least one write a second. So writes were running if they were at most this far apart.
-const PAUSE_MAX_MS: f64 = 2_000.0;
-/// A write that fails sooner than this was refused. That alone doesn't show that the cluster was down.
-const REFUSAL_MS: f64 = 1_000.0;
-
-/// A time in which a write was waiting, and none was acknowledged. Its length is the downtime, as in *Measure*.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Outage {
-    pub from_ms: f64,
-    pub to_ms: f64,
-    /// Whether an acknowledgement has ended it. Otherwise it still lasts, or the tab stopped writing, and so the downtime
-    /// was at least this long.
-    pub is_over: bool,
-}
-
-impl Outage {
-    pub fn length_ms(&self) -> f64 {
-        self.to_ms - self.from_ms
-    }
-}
-
-/// Saved recordings contain it, so a change of its fields changes their format.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct WriteSeries {
+    /// Whether it has the writes of all tabs. In a room, a simulation and with etcd, each tab has only its own.
+    pub is_shared: bool,
     acknowledged: Groups,
     /// The writes that have failed, or have got no answer in time.
     failed: Groups,
-    /// Oldest first.
-    outages: Vec<Outage>,
-    /// The time for which writes have been waiting so far.
-    open: Option<Outage>,
-    #[serde(skip)]
-    waits: Waits,
-    /// How many writes have no answer yet.
-    #[serde(skip)]
-    pending: u64,
+    observations: Observations,
 }
 
 impl WriteSeries {
-    pub fn handle(&mut self, event: WriteEvent) {
-        match event {
-            WriteEvent::Sent { at_ms } => {
-                self.advance(at_ms);
-                self.pending += 1;
-                self.wait_from(at_ms);
-            }
-            WriteEvent::Acknowledged { sent_ms, at_ms } => {
-                self.advance(at_ms);
-                self.pending = self.pending.saturating_sub(1);
-                self.acknowledged.add(sent_ms, at_ms - sent_ms);
-                self.end_outage(true);
-                if self.pending > 0 {
-                    self.wait_from(at_ms);
-                }
-            }
-            WriteEvent::Failed { sent_ms, at_ms } => {
-                self.advance(at_ms);
-                self.pending = self.pending.saturating_sub(1);
-                self.failed.add(sent_ms, at_ms - sent_ms);
-                if self.pending == 0 && self.open.is_some_and(|open| open.length_ms() < REFUSAL_MS)
-                {
-                    self.end_outage(false);
-                }
-            }
-            WriteEvent::Abandoned => self.pending = self.pending.saturating_sub(1),
+    /// Makes a series of the parts in a file. It leaves out what is beyond the limits, out of order, or at an invalid time.
+    pub fn from_parts([mut acknowledged, mut failed]: [Groups; 2], saved: Observations) -> Self {
+        acknowledged.keep_sound();
+        failed.keep_sound();
+        let mut observations = Observations::default();
+        observations.merge(saved);
+        Self {
+            is_shared: false,
+            acknowledged,
+            failed,
+            observations,
         }
     }
 
-    /// Lets time pass. Call this at least once a second, because a longer gap counts as time in which the tab was frozen.
-    pub fn advance(&mut self, now_ms: f64) {
-        self.waits.tick(now_ms);
-        let Some(open) = &mut self.open else {
-            return;
-        };
-        let has_stopped_writing = self.pending == 0 && now_ms - open.to_ms > PAUSE_MAX_MS;
-        if has_stopped_writing || self.waits.since_ms().is_none() {
-            self.end_outage(false);
-        } else if self.pending > 0 {
-            open.to_ms = open.to_ms.max(now_ms);
+    /// The acknowledged writes, the failed ones, and the rest.
+    pub fn parts(&self) -> ([&Groups; 2], Observations) {
+        (
+            [&self.acknowledged, &self.failed],
+            self.observations.compact(),
+        )
+    }
+
+    pub fn add(&mut self, report: &WriteReport) {
+        report
+            .acknowledged
+            .iter()
+            .for_each(|group| self.acknowledged.add(*group));
+        report
+            .failed
+            .iter()
+            .for_each(|group| self.failed.add(*group));
+        self.observations.add(report);
+    }
+
+    /// A copy with all outages, and with at most this many groups of each kind.
+    pub fn recent(&self, groups_max: usize) -> Self {
+        Self {
+            is_shared: self.is_shared,
+            acknowledged: self.acknowledged.newest(groups_max),
+            failed: self.failed.newest(groups_max),
+            observations: self.observations.compact(),
         }
     }
 
-    fn wait_from(&mut self, now_ms: f64) {
-        self.waits.on_sent(now_ms);
-        let last_end_ms = self.outages.last().map_or(0.0, |outage| outage.to_ms);
-        // The wall clock may have been set back.
-        self.open = self.waits.since_ms().map(|since_ms| Outage {
-            from_ms: since_ms.max(last_end_ms),
-            to_ms: now_ms.max(since_ms).max(last_end_ms),
-            is_over: false,
-        });
-    }
-
-    fn end_outage(&mut self, is_over: bool) {
-        self.waits.stop();
-        let Some(outage) = self.open.take().filter(is_outage) else {
-            return;
-        };
-        if self.outages.len() == OUTAGES_MAX {
-            let mut lengths = Vec::from_iter(self.outages.iter().map(Outage::length_ms));
-            let (_, &mut median_ms, _) =
-                lengths.select_nth_unstable_by(OUTAGES_MAX / 2, f64::total_cmp);
-            // Of equally long ones, the oldest go.
-            let is_short = |outage: &mut Outage| outage.length_ms() <= median_ms;
-            let short = self.outages.extract_if(.., is_short);
-            short.take(OUTAGES_MAX / 2).for_each(drop);
-        }
-        self.outages.push(Outage { is_over, ..outage });
+    /// Adds what another tab knows.
+    pub fn merge(&mut self, other: Self) {
+        self.acknowledged.merge(other.acknowledged);
+        self.failed.merge(other.failed);
+        self.observations.merge(other.observations);
     }
 
     /// The outages that overlap the time between two moments, oldest first.
-    pub fn outages(&self, from_ms: f64, to_ms: f64) -> impl Iterator<Item = Outage> {
-        let first = self
-            .outages
-            .partition_point(|outage| outage.to_ms < from_ms);
-        let open = self
-            .open
-            .filter(|open| is_outage(open) && open.to_ms >= from_ms);
-        let all = self.outages[first..].iter().copied().chain(open);
-        all.take_while(move |outage| outage.from_ms <= to_ms)
+    pub fn outages(&self, from_ms: f64, to_ms: f64) -> Vec<Outage> {
+        self.observations.outages(from_ms, to_ms)
     }
 
-    /// Whether this tab was writing at a moment, so that an outage would have been noticed.
+    /// Whether an outage is well above the usual latency, both before and after it. Otherwise a cluster whose leader is far away
+    /// would be down all the time.
+    pub fn is_notable(&self, outage: &Outage) -> bool {
+        let lowest_ms = |groups: &[Group]| {
+            groups
+                .iter()
+                .map(|group| f64::from(group.fastest_ms))
+                .reduce(f64::min)
+        };
+        let before =
+            self.acknowledged(outage.from_ms - USUAL_WITHIN_MS, outage.from_ms.next_down());
+        let after = self.acknowledged(outage.to_ms, outage.to_ms + USUAL_WITHIN_MS);
+        // A single write beside it may have waited in another outage.
+        let sides = [before.last_chunk::<USUAL_WRITES>(), after.first_chunk()];
+        let usual_ms = sides
+            .into_iter()
+            .flatten()
+            .filter_map(|side| lowest_ms(side))
+            .fold(0.0, f64::max);
+        outage.length_ms() >= NOTABLE_MS.max(NOTABLE_LATENCIES * usual_ms)
+    }
+
+    /// Whether the series still has all short outages from a moment on.
+    pub fn is_whole_since(&self, at_ms: f64) -> bool {
+        at_ms >= self.observations.thinned_ms
+    }
+
+    /// Whether a tab was writing at a moment, so that an outage would have been noticed.
     pub fn was_writing(&self, at_ms: f64) -> bool {
-        let from_ms = at_ms - PAUSE_MAX_MS;
-        !self.acknowledged(from_ms, at_ms).is_empty()
-            || !self.failed(from_ms, at_ms).is_empty()
-            || self.outages(at_ms, at_ms).next().is_some()
+        !self.observed(at_ms - PAUSE_MAX_MS, at_ms).is_empty()
+    }
+
+    /// The times in which a tab was writing and awake, as far as they overlap the time between two moments.
+    pub fn observed(&self, from_ms: f64, to_ms: f64) -> &[Span] {
+        self.observations.observed(from_ms, to_ms)
+    }
+
+    /// All other times between two moments. The cluster may have been down in them, or not.
+    pub fn unknown(&self, from_ms: f64, to_ms: f64) -> impl Iterator<Item = Span> {
+        self.observations.unknown((from_ms, to_ms))
+    }
+
+    /// How much of that time is unknown because the writing tab was too busy, or was frozen.
+    pub fn stalled_ms(&self, from_ms: f64, to_ms: f64) -> f64 {
+        self.observations.stalled_ms(from_ms, to_ms)
     }
 
     /// The acknowledged writes that began between two moments, oldest first.
@@ -160,29 +150,8 @@ impl WriteSeries {
     pub fn rewind(&mut self, to_ms: f64) {
         self.acknowledged.rewind(to_ms);
         self.failed.rewind(to_ms);
-        self.end_outage(false);
-        self.outages.retain_mut(|outage| {
-            outage.is_over &= outage.to_ms <= to_ms;
-            outage.to_ms = outage.to_ms.min(to_ms);
-            is_outage(outage)
-        });
+        self.observations.rewind(to_ms);
     }
-
-    /// Leaves out what a series from a file has beyond the limits, out of order, or at an invalid time.
-    pub fn keep_sound(&mut self) {
-        keep_in_order(&mut self.outages, |outage| (outage.from_ms, outage.to_ms));
-        keep_last(&mut self.outages, OUTAGES_MAX);
-        let last_end_ms = self.outages.last().map_or(0.0, |outage| outage.to_ms);
-        self.open = self.open.filter(|open| {
-            is_moment(open.to_ms) && [last_end_ms, open.from_ms, open.to_ms].is_sorted()
-        });
-        self.acknowledged.keep_sound();
-        self.failed.keep_sound();
-    }
-}
-
-fn is_outage(outage: &Outage) -> bool {
-    outage.length_ms() >= OUTAGE_MIN_MS
 }
 
 #[cfg(test)]

@@ -1,55 +1,109 @@
 use super::*;
+use model::account::write_log::{Target, WriteEnd, WriteLog};
 
 const ALWAYS: (f64, f64) = (0.0, f64::INFINITY);
 
-/// Plays writes, each given as its start, its latency and whether it is acknowledged. Time passes in steps of 500 ms.
-pub fn series(writes: impl IntoIterator<Item = (f64, f64, bool)>) -> WriteSeries {
+/// A write's start, its latency and whether it is acknowledged.
+pub type Write = (f64, f64, bool);
+
+/// The reports of a tab that makes these writes, and does nothing while it is `stalled`.
+pub fn reports(
+    writes: impl IntoIterator<Item = Write>,
+    target: Target,
+    stalled: std::ops::Range<f64>,
+) -> Vec<WriteReport> {
     let mut events = Vec::new();
-    for (sent_ms, latency_ms, is_acknowledged) in writes {
-        let at_ms = sent_ms + latency_ms;
-        events.push((sent_ms, WriteEvent::Sent { at_ms: sent_ms }));
-        events.push(if is_acknowledged {
-            (at_ms, WriteEvent::Acknowledged { sent_ms, at_ms })
+    for (sent_ms, latency_ms, is_acknowledged) in writes
+        .into_iter()
+        .filter(|write| !stalled.contains(&write.0))
+    {
+        let end = if is_acknowledged {
+            WriteEnd::Acknowledged
         } else {
-            (at_ms, WriteEvent::Failed { sent_ms, at_ms })
-        });
+            WriteEnd::Failed
+        };
+        let at_ms = Some(sent_ms + latency_ms).filter(|ms| !stalled.contains(ms));
+        events.extend([
+            (sent_ms, None),
+            (at_ms.unwrap_or(stalled.end), Some((sent_ms, end))),
+        ]);
     }
     events.sort_by(|a, b| a.0.total_cmp(&b.0));
-    let mut series = WriteSeries::default();
-    let mut now_ms = events.first().map_or(0.0, |(at_ms, _)| *at_ms);
+    let (mut log, mut reports) = (WriteLog::default(), Vec::new());
+    let mut due_ms = events.first().map_or(0.0, |(at_ms, _)| *at_ms);
     for (at_ms, event) in events {
-        while now_ms < at_ms {
-            series.advance(now_ms);
-            now_ms += 500.0;
+        while due_ms < at_ms {
+            if !stalled.contains(&due_ms) {
+                log.advance(due_ms, 500.0);
+                reports.extend(log.take());
+            }
+            due_ms += REPORT_EVERY_MS;
         }
-        series.handle(event);
+        log.advance(at_ms, 500.0);
+        match event {
+            None => log.on_sent(target),
+            Some((sent_ms, end)) => log.on_end(target, sent_ms, end),
+        }
     }
+    reports.extend(log.take());
+    reports
+}
+
+pub fn of_reports<'a>(reports: impl IntoIterator<Item = &'a WriteReport>) -> WriteSeries {
+    let mut series = WriteSeries::default();
+    reports.into_iter().for_each(|report| series.add(report));
     series
 }
 
-/// Twenty writes a second, of which those in `down` are acknowledged only at its end.
+/// The series of one tab that is always awake.
+pub fn series(writes: impl IntoIterator<Item = Write>) -> WriteSeries {
+    of_reports(&reports(writes, Target::Cluster, 0.0..0.0))
+}
+
 pub fn steady(from_ms: f64, to_ms: f64, down: std::ops::Range<f64>) -> WriteSeries {
+    series(steady_writes(from_ms, to_ms, down))
+}
+
+/// Twenty writes a second, of which those in `down` are acknowledged only at its end.
+pub fn steady_writes(from_ms: f64, to_ms: f64, down: std::ops::Range<f64>) -> Vec<Write> {
     let starts = (0..).map(|n| from_ms + 50.0 * f64::from(n));
-    series(starts.take_while(|ms| *ms < to_ms).map(|sent_ms| {
-        let waited_ms = if down.contains(&sent_ms) {
+    let waited_ms = |sent_ms| {
+        if down.contains(&sent_ms) {
             down.end - sent_ms
         } else {
             0.0
-        };
-        (sent_ms, waited_ms + 5.0, true)
-    }))
+        }
+    };
+    Vec::from_iter(
+        starts
+            .take_while(|ms| *ms < to_ms)
+            .map(|sent_ms| (sent_ms, waited_ms(sent_ms) + 5.0, true)),
+    )
+}
+
+fn figures(series: &WriteSeries) -> Vec<String> {
+    let all = series.outages(ALWAYS.0, ALWAYS.1);
+    Vec::from_iter(
+        all.iter()
+            .filter(|outage| series.is_notable(outage))
+            .map(Outage::figure),
+    )
 }
 
 fn outages(series: &WriteSeries) -> Vec<(f64, f64, bool)> {
     let all = series.outages(ALWAYS.0, ALWAYS.1);
-    Vec::from_iter(all.map(|outage| (outage.from_ms, outage.to_ms, outage.is_over)))
+    Vec::from_iter(
+        all.iter()
+            .map(|outage| (outage.from_ms, outage.to_ms, outage.is_over)),
+    )
 }
 
 #[test]
 fn an_outage_lasts_from_the_first_waiting_write_to_the_next_acknowledgement() {
     let series = steady(0.0, 10_000.0, 2_010.0..2_700.0);
     assert_eq!(outages(&series), [(2_050.0, 2_705.0, true)]);
-    assert_eq!(series.outages(2_800.0, 9_000.0).count(), 0);
+    assert_eq!(series.outages(2_800.0, 9_000.0), []);
+    assert_eq!(figures(&series), ["0.66 s"]);
     assert!(series.was_writing(9_999.0) && !series.was_writing(13_000.0));
 }
 
@@ -71,14 +125,85 @@ fn an_outage_goes_on_through_timeouts_while_the_tab_keeps_writing() {
 }
 
 #[test]
-fn an_outage_that_still_lasts_grows_until_the_tab_is_frozen() {
-    let mut series = WriteSeries::default();
-    series.handle(WriteEvent::Sent { at_ms: 100.0 });
-    series.advance(1_100.0);
-    assert_eq!(outages(&series), [(100.0, 1_100.0, false)]);
-    let (sent_ms, at_ms) = (100.0, 60_000.0);
-    series.handle(WriteEvent::Acknowledged { sent_ms, at_ms });
-    assert_eq!(outages(&series), [(100.0, 1_100.0, false)]);
+fn a_stalled_tab_measures_nothing() {
+    let healthy = of_reports(&reports(
+        [(100.0, 5.0, true), (1_100.0, 200.0, true)],
+        Target::Cluster,
+        1_150.0..4_150.0,
+    ));
+    assert_eq!(figures(&healthy), [""; 0]);
+    assert_eq!(
+        Vec::from_iter(healthy.unknown(100.0, 4_150.0)),
+        [(1_100.0, 4_150.0)]
+    );
+    assert_eq!(healthy.stalled_ms(0.0, 5_000.0), 3_050.0);
+
+    let writes = steady_writes(0.0, 15_000.0, 2_000.0..11_100.0);
+    let split = of_reports(&reports(writes, Target::Cluster, 4_001.0..7_500.0));
+    assert_eq!(outages(&split), [(2_000.0, 11_105.0, true)]);
+    assert_eq!(figures(&split), ["≥ 5.61 s"]);
+}
+
+#[test]
+fn two_tabs_make_one_outage_in_any_order_of_their_reports() {
+    let down = 2_000.0..24_000.0;
+    let first = reports(
+        steady_writes(0.0, 9_001.0, down.clone()),
+        Target::Cluster,
+        9_001.0..13_000.0,
+    );
+    let second = reports(
+        steady_writes(10_500.0, 26_000.0, down),
+        Target::Cluster,
+        0.0..0.0,
+    );
+    let series = of_reports(first.iter().chain(&second));
+    assert_eq!(figures(&series), ["≥ 20.50 s"]);
+    assert_eq!(series, of_reports(second.iter().chain(&first)));
+}
+
+#[test]
+fn an_acknowledgement_in_another_tab_ends_the_downtime() {
+    let waiting = reports([(1_000.0, 5_000.0, false)], Target::Cluster, 0.0..0.0);
+    let working = reports(
+        steady_writes(0.0, 9_000.0, 0.0..0.0),
+        Target::Cluster,
+        0.0..0.0,
+    );
+    assert_eq!(figures(&of_reports(&waiting)), ["≥ 5.00 s"]);
+    assert_eq!(
+        figures(&of_reports(waiting.iter().chain(&working))),
+        [""; 0]
+    );
+    assert_eq!(
+        figures(&of_reports(working.iter().chain(&waiting))),
+        [""; 0]
+    );
+}
+
+#[test]
+fn a_write_to_one_node_starts_no_downtime() {
+    let series = of_reports(&reports(
+        [(1_000.0, 10_000.0, false)],
+        Target::Node,
+        0.0..0.0,
+    ));
+    assert_eq!(
+        (outages(&series), series.failed(0.0, 2_000.0).len()),
+        (vec![], 1)
+    );
+}
+
+#[test]
+fn a_leader_that_is_far_away_is_not_down() {
+    let latency = |second| match second {
+        0..10 => 10.0,
+        20 => 2_000.0,
+        _ => 600.0,
+    };
+    let seconds = (0..30).filter(|second| ![21, 22].contains(second));
+    let series = series(seconds.map(|second| (f64::from(second) * 1_000.0, latency(second), true)));
+    assert_eq!(figures(&series), ["2.00 s"]);
 }
 
 #[test]
@@ -112,17 +237,26 @@ fn going_back_forgets_later_answers() {
 }
 
 #[test]
-fn a_clock_that_is_set_back_leaves_the_series_in_order() {
-    let mut series = steady(10_000.0, 12_000.0, 11_000.0..11_500.0);
-    series.handle(WriteEvent::Sent { at_ms: 500.0 });
-    let (sent_ms, at_ms) = (500.0, 900.0);
-    series.handle(WriteEvent::Acknowledged { sent_ms, at_ms });
-    assert!(is_sound(&series));
+fn a_report_with_invalid_times_changes_nothing() {
+    let spans = vec![
+        (f64::NAN, 1.0),
+        (9.0, 8.0),
+        (-5.0, -1.0),
+        (1.0, f64::INFINITY),
+    ];
+    let report = WriteReport {
+        acknowledged: vec![Group::of_one(-9.0, 1.0), Group::of_one(f64::NAN, 1.0)],
+        answers: spans.clone(),
+        waits: spans[1..].to_vec(),
+        observed: spans,
+        ..WriteReport::default()
+    };
+    assert_eq!(of_reports([&report]), WriteSeries::default());
 }
 
-/// Whether a recording would keep all of it.
+/// Whether a recording would keep its writes and its outages.
 fn is_sound(series: &WriteSeries) -> bool {
-    let mut kept = series.clone();
-    kept.keep_sound();
-    kept == *series
+    let (groups, observations) = series.parts();
+    let kept = WriteSeries::from_parts(groups.map(Groups::clone), observations);
+    (&kept.acknowledged, outages(&kept)) == (&series.acknowledged, outages(series))
 }

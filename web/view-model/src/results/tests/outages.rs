@@ -4,30 +4,23 @@ use tabraft::node::facts::RaisedTerm;
 use tabraft::wire::RaftKind;
 
 use super::*;
+use crate::counter::seconds::{Bar, Seconds};
+use crate::history::writes::tests::{reports, series, steady_writes};
 use crate::results::row::{Effect, Row};
 use crate::results::saved::SavedList;
-use model::WriteEvent;
+use model::account::write_log::Target;
+use model::experiments::ledger::Ledger;
 
 impl Tab {
-    /// A write is sent now, and acknowledged after this many milliseconds, in which `meanwhile` happens.
+    /// A tab that keeps writing sends a write now. It is acknowledged after this many milliseconds, in which `meanwhile` happens.
     fn write_during(&mut self, ms: f64, meanwhile: impl FnOnce(&mut Self)) {
         let sent_ms = self.script.now_ms;
         let at_ms = sent_ms + ms;
-        self.script
-            .history
-            .writes
-            .handle(WriteEvent::Sent { at_ms: sent_ms });
         meanwhile(self);
-        for second in 0..(ms / 1_000.0) as u32 {
-            self.script
-                .history
-                .writes
-                .advance(sent_ms + 1_000.0 * f64::from(second + 1));
+        for mut report in reports([(sent_ms, ms, true)], Target::Cluster, 0.0..0.0) {
+            report.observed.push((sent_ms - 1.0, sent_ms));
+            self.script.history.writes.add(&report);
         }
-        self.script
-            .history
-            .writes
-            .handle(WriteEvent::Acknowledged { sent_ms, at_ms });
         self.script.now_ms = self.script.now_ms.max(at_ms);
     }
 
@@ -124,7 +117,7 @@ fn a_row_says_what_its_figure_measures() {
     let text = tab.open(1);
     assert!(
         text.starts_with("1.80 s in all until the new leaders won.")
-            && text.contains("recorded no writes"),
+            && text.contains("No writes were recorded"),
         "{text}"
     );
 
@@ -132,7 +125,7 @@ fn a_row_says_what_its_figure_measures() {
     tab.depose_three_times([false, true, true]);
     let text = tab.open(1);
     assert!(
-        text.starts_with("1.40 s of downtime") && text.contains("during 1 of the elections"),
+        text.starts_with("≥ 1.40 s of downtime") && text.contains("during 1 of the elections"),
         "{text}"
     );
 
@@ -320,5 +313,147 @@ fn a_slow_disk_gives_the_latency_before_and_after_it() {
     assert!(
         rows[0].ends_with("was 10 ms just before, and 210 ms just after."),
         "{rows:?}"
+    );
+}
+
+impl Tab {
+    /// Crashes both followers now, and restarts one of them after this many milliseconds.
+    fn lose_majority_for(&mut self, ms: f64) -> std::ops::Range<f64> {
+        self.end(2, Ending::Crashed);
+        self.end(3, Ending::Crashed);
+        let lost_ms = self.script.now_ms;
+        self.script.now_ms += ms - 1.0;
+        self.restart(2);
+        lost_ms..self.script.now_ms
+    }
+
+    fn seconds(&mut self, now_ms: f64) -> Seconds {
+        self.update();
+        let mut ledger = Ledger::default();
+        ledger.switch(Some(Default::default()));
+        ledger.tick("A", now_ms);
+        Seconds::new(&self.script.history, self.results.rows(), &ledger, now_ms)
+    }
+}
+
+#[test]
+fn a_row_says_how_long_there_was_no_majority_even_without_writes() {
+    let mut tab = Tab::new();
+    tab.lose_majority_for(22_000.0);
+    let rows = tab.rows();
+    assert!(
+        rows[1].ends_with("There was no majority for 22.00 s."),
+        "{rows:?}"
+    );
+    assert_eq!(rows.concat().matches("no majority for").count(), 1);
+}
+
+#[test]
+fn the_row_and_the_bars_give_one_figure_for_an_outage_with_a_stall() {
+    let mut tab = Tab::new();
+    let down = tab.lose_majority_for(9_100.0);
+    let writes = steady_writes(down.start - 1_000.0, down.end + 2_000.0, down.clone());
+    for report in reports(
+        writes,
+        Target::Cluster,
+        down.start + 2_001.0..down.start + 5_500.0,
+    ) {
+        tab.script.history.writes.add(&report);
+    }
+    let seconds = tab.seconds(down.end + 2_000.0);
+    assert_eq!(
+        seconds.remark.unwrap(),
+        "≥ 5.61 s of downtime, 2 s ago: no majority for 9.10 s"
+    );
+    let mut kinds = seconds.bars;
+    kinds.dedup();
+    assert_eq!(
+        kinds,
+        [
+            Bar::Acknowledged,
+            Bar::Downtime,
+            Bar::Unknown,
+            Bar::Downtime,
+            Bar::Acknowledged
+        ]
+    );
+    let text = tab.open(1);
+    assert!(
+        text.starts_with("≥ 5.61 s of downtime.") && text.contains("was stalled"),
+        "{text}"
+    );
+}
+
+#[test]
+fn the_bars_name_no_cause_that_was_not_recorded() {
+    let mut tab = Tab::new();
+    tab.cut(&[(2, 3)]);
+    tab.script.history.writes = series(steady_writes(3_000.0, 9_000.0, 5_000.0..7_000.0));
+    assert_eq!(
+        tab.seconds(9_000.0).remark.unwrap(),
+        "2.00 s of downtime, 2 s ago"
+    );
+}
+
+#[test]
+fn single_writes_that_time_out_count_for_the_hanging_disks() {
+    let mut tab = Tab::new();
+    let hang = Occurrence::Disk(model::DiskFault::delay(model::DiskFault::HANG_MS));
+    [2, 3]
+        .into_iter()
+        .for_each(|node| tab.occur(node, hang.clone()));
+    let hung_ms = tab.script.now_ms;
+    tab.script.history.writes =
+        series([4.0, 14.0, 24.0].map(|second| (hung_ms + second * 1_000.0, 5_000.0, false)));
+    tab.script.now_ms += 29_999.0;
+    assert!(
+        tab.rows()[1].contains("≥ 15.00 s of downtime"),
+        "{:?}",
+        tab.rows()
+    );
+    tab.occur(2, Occurrence::Disk(model::DiskFault::default()));
+    let row = tab.rows().remove(1);
+    assert!(
+        row.contains("≥ 15.00 s of downtime")
+            && row.ends_with("For 30.00 s, no majority could write to its disks."),
+        "{row}"
+    );
+}
+
+#[test]
+fn an_election_that_a_healed_link_lets_through_belongs_to_the_repair() {
+    let mut tab = Tab::new();
+    tab.configure(&Change::of(&[("pre_vote", "off")]));
+    tab.cut(&[(1, 3)]);
+    for term in 3..=5 {
+        tab.script.now_ms += 700.0;
+        tab.time_out(3, term);
+    }
+    tab.cut(&[]);
+    tab.write_during(700.0, |tab| {
+        tab.learn(1, 3, 5);
+        tab.elect(6, 600.0, CampaignCause::Timeout);
+    });
+    let rows = tab.rows();
+    assert!(
+        rows.len() == 3 && !rows[1].contains("downtime") && rows[2].contains("0.70 s of downtime"),
+        "{rows:?}"
+    );
+}
+
+#[test]
+fn writes_that_begin_together_keep_their_latencies() {
+    let mut tab = Tab::new();
+    tab.script.now_ms = 9_999.0;
+    tab.occur(1, Occurrence::Disk(model::DiskFault::delay(200.0)));
+    let starts = (100..400)
+        .chain((100..400).step_by(20))
+        .map(|n| f64::from(n) * 50.0 + 1.0);
+    tab.script.history.writes =
+        series(starts.map(|ms| (ms, if ms < 10_000.0 { 10.0 } else { 210.0 }, true)));
+    assert!(
+        tab.rows()[0].ends_with("was 10 ms just before, and 210 ms just after."),
+        "{:?}",
+        tab.rows()
     );
 }

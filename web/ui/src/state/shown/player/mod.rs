@@ -78,7 +78,7 @@ impl Player {
     /// The latest moment, in milliseconds since the Unix epoch: now, or the end of the saved run.
     pub fn latest_ms(self) -> f64 {
         let run = self.shown.run.get_untracked();
-        run.map_or_else(clock::cluster_ms, |run| run.span_ms().1)
+        run.map_or_else(clock::recording_ms, |run| run.span_ms().1)
     }
 
     /// The events of the saved run or of the live cluster, newest first.
@@ -107,7 +107,7 @@ impl Player {
             .shown
             .past_ms()
             .filter(|_| self.shown.scene().is_none())?;
-        Some((at_ms - (clock::cluster_ms() - run_ms)).round())
+        Some((at_ms - (clock::recording_ms() - run_ms)).round())
     }
 
     /// Shows a moment that somebody pointed at, in milliseconds since the Unix epoch. The last
