@@ -71,6 +71,11 @@ impl Seconds {
                 .any(|it| it.from_ms < second.end && it.to_ms > second.start)
             {
                 Bar::Downtime
+            } else if writes
+                .acknowledged(second.start - LAG_MAX_MS, second.end)
+                .is_empty()
+            {
+                Bar::Unknown
             } else {
                 Bar::Acknowledged
             }

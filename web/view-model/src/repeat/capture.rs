@@ -6,12 +6,12 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use super::draft::Draft;
+use super::draft::{Draft, Naming};
 pub use super::draft::{GAP_MAX_MS, Remark};
-use model::ClusterAction;
 use model::account::list::{ActionList, Deed, Done, Outcome, Situation};
 use model::experiments::repeat::Plan;
 use model::settings::Settings;
+use model::{ClusterAction, Faults};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Capture {
@@ -22,9 +22,19 @@ pub struct Capture {
 impl Capture {
     /// Repeats what was done in a `span` of Unix milliseconds. `now` and `settings` are those at its end.
     pub fn new(list: &ActionList, span: Range<f64>, now: &Situation, settings: &Settings) -> Self {
+        let [brief, explicit] =
+            [Naming::Brief, Naming::Explicit].map(|naming| Draft::new(settings, naming));
+        let mut draft = Self::fill(brief, list, &span, now);
+        if draft.is_ambiguous() {
+            draft = Self::fill(explicit, list, &span, now);
+        }
+        let (plan, remarks) = draft.into_parts();
+        Self { plan, remarks }
+    }
+
+    fn fill(mut draft: Draft, list: &ActionList, span: &Range<f64>, now: &Situation) -> Draft {
         let entries = in_order_of_effect(list);
         let first = entries.partition_point(|(at_ms, _)| *at_ms < span.start);
-        let mut draft = Draft::new(settings);
         if !list.is_complete_since(span.start) {
             draft.remark(Remark::Dropped);
         }
@@ -48,8 +58,8 @@ impl Capture {
         if !draft.has_begun() {
             draft.begin(span.end, &situation_before(now, &entries, &[]));
         }
-        let (plan, remarks) = draft.finish(span.end, now);
-        Self { plan, remarks }
+        draft.finish(span.end, now);
+        draft
     }
 }
 
@@ -97,6 +107,7 @@ fn situation_before(
             break;
         };
         situation.faults.forget(node);
+        add_faults_of_worker(&mut situation.faults, node, earlier);
     }
     // An erased disk shows in a status only when its node tries to start.
     for id in situation.faults.down() {
@@ -108,6 +119,27 @@ fn situation_before(
         }
     }
     situation
+}
+
+/// Adds the pause and the disk fault that the `earlier` entries have left a node's worker with.
+fn add_faults_of_worker(faults: &mut Faults, id: u64, earlier: &[(f64, &Done)]) {
+    let is_start = |done: &Done| matches!(done.deed, Deed::Started { node, .. } if node == id);
+    let since_start = earlier.iter().rev().take_while(|(_, done)| !is_start(done));
+    let (mut is_paused, mut disk) = (None, None);
+    for action in since_start.filter_map(|(_, done)| done.action()) {
+        match *action {
+            ClusterAction::Pause { node, ms } if node == id => {
+                is_paused = is_paused.or(Some(ms.is_none()))
+            }
+            ClusterAction::Resume(node) if node == id => is_paused = is_paused.or(Some(false)),
+            ClusterAction::Disk { node, fault } if node == id => disk = disk.or(Some(fault)),
+            _ => {}
+        }
+    }
+    faults
+        .paused
+        .extend((is_paused == Some(true)).then_some(id));
+    faults.disks.extend(disk.map(|fault| (id, fault)));
 }
 
 fn add(draft: &mut Draft, at_ms: f64, done: &Done) {

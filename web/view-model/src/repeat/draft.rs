@@ -43,7 +43,19 @@ pub enum Remark {
     OtherMembers,
 }
 
+/// How a step names the other ends of the links that it changes.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Naming {
+    /// As "the rest", if it can.
+    Brief,
+    /// One by one. A node without a name then has no faulty link, so "a follower" always finds such a node.
+    Explicit,
+}
+
 pub(super) struct Draft {
+    naming: Naming,
+    /// Whether a run would take another node for a step's follower than the one that was meant.
+    is_ambiguous: bool,
     plan: Plan,
     remarks: BTreeSet<Remark>,
     /// The cluster after the last step.
@@ -70,7 +82,7 @@ pub(super) struct Draft {
 /// The plan's frame: its beginning, the time between its steps, and its end.
 impl Draft {
     /// Of these settings, it takes only those that can't change while a cluster runs.
-    pub fn new(settings: &Settings) -> Self {
+    pub fn new(settings: &Settings, naming: Naming) -> Self {
         let settings = Settings {
             nodes: settings.nodes,
             archive: settings.archive,
@@ -78,6 +90,8 @@ impl Draft {
             ..Settings::default()
         };
         Self {
+            naming,
+            is_ambiguous: false,
             plan: Plan {
                 settings: settings.clone(),
                 writes: None,
@@ -164,7 +178,7 @@ impl Draft {
         }
     }
 
-    pub fn finish(mut self, now_ms: f64, now: &Situation) -> (Plan, BTreeSet<Remark>) {
+    pub fn finish(&mut self, now_ms: f64, now: &Situation) {
         if !now.is_guided {
             self.go_to(now_ms, now);
         }
@@ -173,6 +187,13 @@ impl Draft {
         }
         self.at_ms = now_ms;
         self.plan.duration_ms = self.advance(MARGIN_MS).next_multiple_of(1_000);
+    }
+
+    pub fn is_ambiguous(&self) -> bool {
+        self.is_ambiguous
+    }
+
+    pub fn into_parts(self) -> (Plan, BTreeSet<Remark>) {
         (self.plan, self.remarks)
     }
 
@@ -394,7 +415,8 @@ impl Draft {
         if self.members.contains(&id)
             && (fault.kind().is_some() || self.faults.disk(id).kind().is_some())
         {
-            self.push_naming(Action::Disk(self.name(id), fault), &[id]);
+            let name = self.name(id);
+            self.push_naming(Action::Disk(name, fault), &[id]);
             self.faults.disks.retain(|(node, _)| *node != id);
             self.faults.disks.extend(fault.kind().map(|_| (id, fault)));
         }
@@ -420,14 +442,22 @@ impl Draft {
         if after.is_empty() && !before.is_empty() {
             self.push(Action::HealAll);
         } else {
-            for group in groups(
-                &before,
-                &after,
-                &Vec::from_iter(self.members.iter().copied()),
-            ) {
-                let ids = group.ids();
+            let members = Vec::from_iter(self.members.iter().copied());
+            for mut group in groups(&before, &after, &members) {
+                if self.naming == Naming::Explicit {
+                    group.list_rest(&members);
+                }
+                let (ids, fault) = (group.ids(), group.fault);
                 let names = Vec::from_iter(ids.iter().map(|id| self.name(*id)));
-                self.push_naming(Action::Links(group.ways(&names), group.fault), &ids);
+                self.push_naming(Action::Links(group.ways(&names), fault), &ids);
+                let changed = group.directions(&members).into_iter();
+                FaultyLink::overlay(
+                    &mut self.faults.links,
+                    changed.map(|(from, to)| FaultyLink { from, to, fault }),
+                );
+                self.faults
+                    .links
+                    .retain(|link| link.fault != LinkFault::default());
             }
         }
         self.faults.links = links;
@@ -475,12 +505,32 @@ impl Draft {
 impl Draft {
     /// A node that a step has named keeps that name. But whoever strikes a healthy leader means the leader, whichever node that
     /// is in another run.
-    fn name(&self, id: u64) -> Node {
+    fn name(&mut self, id: u64) -> Node {
         match self.names.get(&id) {
             Some(name) if id != self.leader || self.faults.concerns(id) => *name,
             _ if id == self.leader => Node::Leader,
-            _ => Node::Follower,
+            _ => {
+                self.is_ambiguous |= self.has_healthier_follower(id);
+                Node::Follower
+            }
         }
+    }
+
+    /// A run takes the [healthiest](model::experiments::repeat::cast) follower, even if an earlier step has named that one.
+    fn has_healthier_follower(&self, id: u64) -> bool {
+        let faults = &self.faults;
+        let faulty_links = |id| {
+            faults
+                .links
+                .iter()
+                .filter(|link| link.from == id || link.to == id)
+                .count()
+        };
+        let fits =
+            |id: u64| id != self.leader && !faults.is_down(id) && !faults.paused.contains(&id);
+        self.members
+            .iter()
+            .any(|other| fits(*other) && faulty_links(*other) < faulty_links(id))
     }
 
     /// Adds a step that names these nodes, in this order.

@@ -35,7 +35,18 @@ impl Group {
         }
     }
 
-    fn directions(&self, members: &[u64]) -> Vec<Way> {
+    /// Lists the nodes for which an empty list stands.
+    pub fn list_rest(&mut self, members: &[u64]) {
+        let named = self.ids();
+        for side in [&mut self.from, &mut self.to]
+            .into_iter()
+            .filter(|side| side.is_empty())
+        {
+            side.extend(members.iter().filter(|id| !named.contains(id)));
+        }
+    }
+
+    pub fn directions(&self, members: &[u64]) -> Vec<Way> {
         let ids = self.ids();
         let any_names = vec![Node::Follower; ids.len()];
         self.ways(&any_names).directions(&ids, members)

@@ -320,6 +320,31 @@ fn changes_of_members_name_the_new_node_by_the_step_that_added_it() {
 }
 
 #[test]
+fn followers_are_named_one_by_one_if_a_run_would_take_a_healthier_one() {
+    let mut tab = Tab::new(4);
+    tab.act(Links(FaultyLink::around(2, &[1, 2, 3, 4], LinkFault::CUT)));
+    assert!(tab.text().ends_with("/5:cut:follower-rest"));
+    tab.wait(1.0)
+        .act(ClusterAction::links([(2, 3), (3, 2)], LinkFault::default()));
+    assert_eq!(
+        tab.wait(1.0).act(Crash(4)).text(),
+        "1/nodes=4,seconds=12/5:cut:follower-leader,follower,follower/6:heal:step1-step1.3/7:crash:step1.4"
+    );
+}
+
+#[test]
+fn a_node_that_ends_with_its_tab_was_paused_until_then() {
+    let mut tab = Tab::new(3);
+    tab.act(ClusterAction::pause(2)).clear();
+    tab.now.faults.crashed = vec![2];
+    tab.wait(9.0).note(Deed::TabEnded { node: 2, epoch: 1 });
+    assert_eq!(
+        tab.text(),
+        "1/nodes=3,seconds=10/0:pause:follower/5:crash:step1"
+    );
+}
+
+#[test]
 fn a_tenth_voter_joins_at_the_start() {
     let mut tab = Tab::new(10);
     tab.now.leader = 10;

@@ -68,6 +68,7 @@ impl Cluster {
             settings,
         };
         (0..cluster.settings.nodes).for_each(|_| _ = cluster.add(true));
+        cluster.record_members();
         cluster
     }
 
@@ -252,18 +253,22 @@ impl Cluster {
                 self.lead(*id)
             }
             ClusterAction::Add { learner, .. } if self.can_commit() => {
-                return Some(self.add(!learner));
+                let id = self.add(!learner);
+                self.record_members();
+                return Some(id);
             }
             ClusterAction::Promote(id)
                 if self.can_commit() && self.runs(*id) && !self.nodes[id].is_voter =>
             {
                 self.nodes.get_mut(id)?.is_voter = true;
+                self.record_members();
             }
             ClusterAction::Remove(id)
                 if self.can_commit() && *id != self.leader && ids.len() > 3 =>
             {
                 self.nodes.remove(id)?;
                 self.links.retain(|link| link.from != *id && link.to != *id);
+                self.record_members();
             }
             _ => return None,
         }
@@ -303,8 +308,13 @@ impl Cluster {
                 past,
             },
         );
-        self.record(id, What::GapEnd);
         id
+    }
+
+    fn record_members(&mut self) {
+        for id in Vec::from_iter(self.nodes.keys().copied().filter(|id| self.runs(*id))) {
+            self.record(id, What::GapEnd);
+        }
     }
 
     fn lead(&mut self, id: u64) {
@@ -336,6 +346,11 @@ impl Cluster {
             .filter(|_| !matches!(what, What::Ended(_)))
             .map(Into::into);
         let point = Point::new(self.stamp_ms, id, node.map_or(0, |node| node.epoch), what);
-        self.points.push(Point { state, ..point });
+        let checkpoint = node.filter(|_| state.is_some()).cloned().map(Into::into);
+        self.points.push(Point {
+            state,
+            checkpoint,
+            ..point
+        });
     }
 }

@@ -1,5 +1,6 @@
 //! What must hold once all messages have arrived.
 
+use model::account::write_log::WAIT_MIN_MS;
 use model::experiments::repeat::cast::Cast;
 use model::experiments::repeat::{Action, Plan};
 use view_model::history::writes::LAG_MAX_MS;
@@ -54,7 +55,7 @@ pub fn downtime_is_true(browser: &Browser, tab: &Tab) {
                 .iter()
                 .any(|it| it.from_ms <= at_ms && at_ms <= it.to_ms);
             assert!(
-                is_down || from_ms > to_ms,
+                is_down || from_ms > to_ms || until_ms - since_ms < WAIT_MIN_MS,
                 "{at_ms} counts as health, without a majority"
             );
         }

@@ -12,8 +12,8 @@ use model::account::write_log::{Span, WAIT_MIN_MS, WriteReport};
 
 /// If there are more waits, the shorter half of the old ones is dropped.
 pub const WAITS_MAX: usize = 4_096;
-/// If there are more answers, the older half is dropped, except for those that have ended a wait.
-const ANSWERS_MAX: usize = 4 * WAITS_MAX;
+/// If there are more answers, the older half is dropped, except for those at either end of a wait.
+const ANSWERS_MAX: usize = 6 * WAITS_MAX;
 /// The most spans in each of the other lists. The oldest are dropped.
 const SPANS_MAX: usize = 4_096;
 /// A report that is on its way is at most this many milliseconds old, unless its tab is stalled.
@@ -71,7 +71,7 @@ pub struct Observations {
     answers: Spans,
     observed: Spans,
     stalls: Spans,
-    /// Before this moment, only the answers that ended a wait are left.
+    /// Before this moment, only the answers at the ends of waits are left.
     answers_since_ms: f64,
     /// Before this moment, short waits have been dropped.
     pub(super) thinned_ms: f64,
@@ -173,10 +173,11 @@ impl Observations {
     }
 
     fn forget_answers(&mut self, before_ms: f64) {
-        let ends_wait = |at_ms| self.waits.at(at_ms).is_some_and(|wait| wait.1 == at_ms);
+        let touches_wait =
+            |&(from_ms, to_ms): &Span| !self.waits.between(from_ms, to_ms).is_empty();
         self.answers
             .0
-            .retain(|answers| answers.1 >= before_ms || ends_wait(answers.0));
+            .retain(|answers| answers.1 >= before_ms || touches_wait(answers));
         self.answers_since_ms = self.answers_since_ms.max(before_ms);
     }
 
@@ -232,7 +233,7 @@ impl Observations {
             || to_ms - from_ms <= STALL_MAX_MS
                 && self.stalls.between(from_ms, to_ms).iter().any(is_stall);
         is_explained
-            && self.answers.at(from_ms).is_none()
+            && self.answers.between(from_ms, to_ms).is_empty()
             && self.unknown((from_ms, to_ms)).eq([(from_ms, to_ms)])
     }
 
