@@ -46,9 +46,10 @@ impl Seconds {
         let Some((&(first_ms, _), &(_, last_ms))) = observed.first().zip(observed.last()) else {
             return Self::default();
         };
-        let to_ms = match ledger.is_on {
-            true => last_ms.max(now_ms - LAG_MAX_MS),
-            false => last_ms.min(ledger.ticked_ms() + SECOND_MS),
+        let to_ms = if ledger.is_on {
+            last_ms.max(now_ms - LAG_MAX_MS)
+        } else {
+            last_ms.min(ledger.ticked_ms() + SECOND_MS)
         };
         let last_start_ms = (to_ms / SECOND_MS).floor() * SECOND_MS;
         let starts_ms = (0..BARS_MAX)
@@ -98,7 +99,7 @@ impl Seconds {
                 None,
             ),
             (Some(outage), _) => {
-                let whole = (outage.length_ms() / SECOND_MS).floor().max(1.0);
+                let whole = (outage.length_ms() / SECOND_MS).floor();
                 let at_least = if outage.is_observed() {
                     ""
                 } else {
@@ -106,10 +107,7 @@ impl Seconds {
                 };
                 let cause = cause_at(history, PRESENT);
                 let words = format!("No write for {at_least}{whole} s{}", because(cause, None));
-                (
-                    Some(words).filter(|_| outage.length_ms() >= SECOND_MS),
-                    cause,
-                )
+                ((outage.length_ms() >= SECOND_MS).then_some(words), cause)
             }
             (None, Some(outage)) => {
                 let without_majority_ms = without_majority_ms(rows, outage);
@@ -146,12 +144,12 @@ fn cause_at(history: &History, at_ms: f64) -> Option<Cause> {
     if history.first_ms().is_none_or(|first_ms| at_ms < first_ms) {
         return None;
     }
-    match has_majority(history, at_ms) {
-        false => Some(Cause::NoMajority),
-        true => leader_at(history, at_ms)
-            .is_none()
-            .then_some(Cause::NoLeader),
+    if !has_majority(history, at_ms) {
+        return Some(Cause::NoMajority);
     }
+    leader_at(history, at_ms)
+        .is_none()
+        .then_some(Cause::NoLeader)
 }
 
 /// How long the cluster had no majority, if that was the case once during the outage.

@@ -186,9 +186,10 @@ impl RowText {
         else {
             return;
         };
-        let sentence = match row.effects().any(|effect| *effect == Effect::NoMajority) {
-            true => format!("There was no majority for {}.", seconds(ms)),
-            false => format!("For {}, no majority could write to its disks.", seconds(ms)),
+        let sentence = if row.effects().any(|effect| *effect == Effect::NoMajority) {
+            format!("There was no majority for {}.", seconds(ms))
+        } else {
+            format!("For {}, no majority could write to its disks.", seconds(ms))
         };
         if let Some(brief) = &mut self.brief {
             *brief = format!("{brief} {sentence}");

@@ -34,8 +34,9 @@ pub struct Timeline<'a> {
     /// The times in which no tab was both writing and awake. It is empty if there are no writes at all.
     pub unknown: Vec<(f64, f64)>,
     /// How much of those times the writing tab was stalled.
-    stalled_ms: f64,
-    is_shared: bool,
+    pub stalled_ms: f64,
+    /// Whether these are the writes of all tabs.
+    pub is_shared: bool,
     pub lanes: Vec<Lane>,
     pub marks: Vec<Mark>,
 }

@@ -49,13 +49,19 @@ pub fn downtime_is_true(browser: &Browser, tab: &Tab) {
     for &(from_ms, to_ms) in &browser.without_majority {
         // A tab may have written just before the loss, and writes next after the return.
         let (from_ms, to_ms) = (from_ms + LAG_MAX_MS, to_ms - LAG_MAX_MS);
-        for &(since_ms, until_ms) in writes.observed(from_ms, to_ms) {
-            let at_ms = since_ms.max(from_ms).midpoint(until_ms.min(to_ms));
+        for at_ms in (0..)
+            .map(|n| from_ms + 100.0 * f64::from(n))
+            .take_while(|ms| *ms < to_ms)
+        {
+            let is_observed = writes
+                .observed(at_ms, at_ms)
+                .iter()
+                .any(|span| span.1 - span.0 >= WAIT_MIN_MS);
             let is_down = outages
                 .iter()
                 .any(|it| it.from_ms <= at_ms && at_ms <= it.to_ms);
             assert!(
-                is_down || from_ms > to_ms || until_ms - since_ms < WAIT_MIN_MS,
+                is_down || !is_observed,
                 "{at_ms} counts as health, without a majority"
             );
         }
