@@ -13,14 +13,13 @@ const ERROR_MAX: f64 = 2.0;
 type Figures = (String, f64);
 
 async fn figures(tab: &Tab, hook: &str) -> Result<Figures> {
-    let found = format!(
-        r"the('{hook}')?.textContent.match(/((?:≥ )?[\d.]+ s) ?(?:of )?downtime[^]*?no majority for ([\d.]+) s/)"
+    let look = format!(
+        r"const text = document.querySelector('[data-testid={hook}]').textContent;
+        const [downtime, seconds] = [/((?:≥ )?[\d.]+ s) ?(?:of )?downtime/, /no majority for ([\d.]+) s/].map((it) => text.match(it)?.[1]);
+        if (!downtime || !seconds) throw new Error(text);
+        return [downtime, Number(seconds)]"
     );
-    tab.until(&found).await?;
-    tab.query(&format!(
-        "const found = {found}; return [found[1], Number(found[2])]"
-    ))
-    .await
+    tab.query(&look).await
 }
 
 /// Waits until a tab that is awake has seen no write for half a minute.

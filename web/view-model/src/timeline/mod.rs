@@ -67,6 +67,9 @@ impl<'a> Timeline<'a> {
             marks: rows.map(Mark::new).collect(),
         };
         if timeline.has_writes() {
+            let from_ms = history
+                .first_ms()
+                .map_or(from_ms, |first_ms| first_ms.max(from_ms));
             timeline.unknown.extend(
                 writes
                     .unknown(from_ms, to_ms)
@@ -87,8 +90,11 @@ impl<'a> Timeline<'a> {
 
     fn stall(&self) -> Option<String> {
         let time = seconds(self.stalled_ms);
-        (self.stalled_ms >= STALLED_MIN_MS)
-            .then(|| format!("The writing tab was too busy or frozen for {time}."))
+        (self.stalled_ms >= STALLED_MIN_MS).then(|| {
+            format!(
+                "For {time}, nothing was measured, because the writing tab was too busy or frozen."
+            )
+        })
     }
 
     pub fn has_writes(&self) -> bool {

@@ -263,6 +263,6 @@ fn a_starved_tab_says_so_and_shades_nothing() {
     assert_eq!(timeline.outages, []);
     assert_eq!(
         timeline.remark(),
-        "The writing tab was too busy or frozen for 3.00 s."
+        "For 3.00 s, nothing was measured, because the writing tab was too busy or frozen."
     );
 }
