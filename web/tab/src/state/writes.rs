@@ -25,6 +25,8 @@ pub struct Writes {
     /// When the next report is due, if one is.
     due_ms: Cell<Option<f64>>,
     has_timer: Cell<bool>,
+    /// When the log was last advanced, and whether the tab was hidden at the last report.
+    advanced_ms: Cell<f64>,
     was_hidden: Cell<bool>,
     /// How often writes begin, while something sends them at a fixed rate. In milliseconds.
     pub(crate) every_ms: Cell<Option<f64>>,
@@ -58,6 +60,7 @@ impl Writes {
             share: OnceCell::new(),
             due_ms: Cell::default(),
             has_timer: Cell::default(),
+            advanced_ms: Cell::default(),
             was_hidden: Cell::default(),
             every_ms: Cell::default(),
         });
@@ -144,9 +147,13 @@ impl Writes {
     /// Tells the log that this tab is awake, and returns the time.
     fn advance(&self) -> f64 {
         let now_ms = recording_ms();
+        // The tab may have been hidden since the last report. Asking the browser for every write would be slow.
+        let is_late = now_ms - self.advanced_ms.replace(now_ms) > REPORT_EVERY_MS + LATE_MS;
         let every_ms = match self.every_ms.get() {
             Some(every_ms) => every_ms,
-            None if self.is_simulated || self.was_hidden.get() => HIDDEN_EVERY_MS,
+            None if self.is_simulated || self.was_hidden.get() || is_late && is_hidden() => {
+                HIDDEN_EVERY_MS
+            }
             None => REPORT_EVERY_MS,
         };
         self.log.borrow_mut().advance(now_ms, every_ms + LATE_MS);
