@@ -53,15 +53,13 @@ async fn writes_go_on(tab: &Tab, more: u64) -> Result<()> {
 /// Lets a follower's network flap without pre-vote until it has forced some elections. Then switches pre-vote on, heals the
 /// network, and crashes and restarts the leader. Uses only the mouse. Returns that follower, and the leader that has crashed.
 async fn flapping_follower(tab: &Tab) -> Result<(u64, u64)> {
+    for button in ["open-settings", "behave-servers", "close-settings"] {
+        tab.press(button).await?;
+    }
+    // The preset stays, and its row goes.
+    tab.reload().await?;
     let follower = tab.healthy(3).await? % 3 + 1;
-    for button in [
-        "open-settings",
-        "behave-servers",
-        "close-settings",
-        "results-clear",
-        "show-timeline",
-        "timeline-write",
-    ] {
+    for button in ["show-timeline", "timeline-write"] {
         tab.press(button).await?;
     }
     writes_go_on(tab, 40).await?;

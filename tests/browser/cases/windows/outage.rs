@@ -1,6 +1,6 @@
 //! Every tab gives the same figures for one outage, and they agree with a stopwatch.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tabraft_browser_tests::prelude::*;
 
@@ -12,10 +12,13 @@ const ERROR_MAX: f64 = 2.0;
 /// What a view says about the outage: its downtime, such as "≥ 28.01 s", and its seconds without a majority.
 type Figures = (String, f64);
 
+/// A busy machine has short downtimes too, so this takes the largest figures.
 async fn figures(tab: &Tab, hook: &str) -> Result<Figures> {
     let look = format!(
         r"const text = document.querySelector('[data-testid={hook}]').textContent;
-        const [downtime, seconds] = [/((?:≥ )?[\d.]+ s) ?(?:of )?downtime/, /no majority for ([\d.]+) s/].map((it) => text.match(it)?.[1]);
+        const number = (figure) => parseFloat(figure.replace('≥', ''));
+        const largest = (pattern) => [...text.matchAll(pattern)].map((it) => it[1]).sort((a, b) => number(b) - number(a))[0];
+        const [downtime, seconds] = [/((?:≥ )?\d+\.\d+ s) ?(?:of )?downtime/g, /no majority for ([\d.]+) s/g].map(largest);
         if (!downtime || !seconds) throw new Error(text);
         return [downtime, Number(seconds)]"
     );
@@ -36,7 +39,8 @@ async fn all_agree(case: &Case, tabs: &[&Tab], pages: &[&Tab], stopwatch: f64) -
     for page in pages {
         page.press("show-timeline").await?;
     }
-    let all = eventually("the same figures in all tabs", SOON, async || {
+    // The bars forget the outage after half a minute.
+    let all = eventually("the same figures in all tabs", Duration::from_secs(12), async || {
         let mut all = Vec::new();
         for tab in tabs {
             all.push(figures(tab, "counter-downtime").await?);
