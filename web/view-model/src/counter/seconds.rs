@@ -8,6 +8,7 @@ use crate::replay::outage::{has_majority, leader_at};
 use crate::results::row::Row;
 use crate::text::figures::seconds;
 use model::experiments::ledger::Ledger;
+use model::experiments::write_rate::WriteRate;
 
 const BARS_MAX: u32 = 30;
 const SECOND_MS: f64 = 1_000.0;
@@ -131,6 +132,13 @@ impl Seconds {
                 )
             }
             (None, None) => (None, None),
+        };
+        let remark = match remark {
+            Some(remark) if !ledger.is_on => Some(format!("While it was on: {remark}")),
+            None if ledger.is_on && ledger.rate == WriteRate::Fast => {
+                Some("Only one write per second is counted here".to_owned())
+            }
+            remark => remark,
         };
         Self {
             bars,

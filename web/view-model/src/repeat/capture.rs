@@ -35,6 +35,9 @@ impl Capture {
     fn fill(mut draft: Draft, list: &ActionList, span: &Range<f64>, now: &Situation) -> Draft {
         let entries = in_order_of_effect(list);
         let first = entries.partition_point(|(at_ms, _)| *at_ms < span.start);
+        if entries[..first].iter().any(|(_, done)| can_begin(done)) {
+            draft.remark(Remark::Earlier);
+        }
         if !list.is_complete_since(span.start) {
             draft.remark(Remark::Dropped);
         }

@@ -23,6 +23,8 @@ const SETTLED_MS: f64 = 1_000.0;
 /// Something that the link leaves out, or repeats differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Remark {
+    /// Something was done before the time that the link covers.
+    Earlier,
     /// The list of actions no longer has the first ones.
     Dropped,
     /// The original began without a leader, which a new cluster can't.

@@ -243,6 +243,11 @@ fn a_closed_tab_is_one_crash_and_long_gaps_are_shortened() {
         words::steps(&capture.plan)[1].text,
         "Restart the second node of step 1"
     );
+    let capture = tab.wait(1.0).act(Restart(1)).capture();
+    assert_eq!(
+        words::steps(&capture.plan)[2].text,
+        "Restart the leader of step 1"
+    );
 }
 
 #[test]
@@ -375,7 +380,7 @@ fn the_menu_names_what_is_unknown_or_forgotten() {
     (0..DONE_MAX).for_each(|_| _ = tab.act(HealAll));
     assert_eq!(tab.remarks(), [Remark::Dropped]);
     tab.clear();
-    assert_eq!(tab.remarks(), []);
+    assert_eq!(tab.remarks(), [Remark::Earlier]);
 }
 
 #[test]

@@ -107,6 +107,11 @@ pub fn progress(progress: &Progress, plan: &Plan) -> String {
 /// What the link leaves out or repeats differently, as sentences.
 pub fn remarks(capture: &Capture) -> Vec<String> {
     let sentence = |remark: &Remark| match remark {
+        Remark::Earlier => concat!(
+            "What was done before this tab was loaded, or before you pressed “",
+            model::label!(clear),
+            "” here, is left out. The link starts with the faults that were left."
+        ),
         Remark::Dropped => {
             "The first actions are left out, because this tab no longer remembers them."
         }
@@ -266,8 +271,13 @@ fn names(nodes: &[Node], plan: &Plan) -> String {
                 .steps
                 .get(step)
                 .is_none_or(|it| it.action.places() == 1);
+            let role = plan
+                .steps
+                .get(step)
+                .and_then(|it| it.action.nodes().get(place).copied());
             match ORDINALS.get(place) {
                 _ if is_alone => format!("the node of step {}", step + 1),
+                _ if role == Some(Node::Leader) => format!("the leader of step {}", step + 1),
                 Some(ordinal) => format!("the {ordinal} node of step {}", step + 1),
                 None => format!("the {}th node of step {}", place + 1, step + 1),
             }

@@ -62,7 +62,7 @@ pub(super) fn update(rows: &mut [Row], writes: &WriteSeries, without_majority: O
         {
             let outages = overlapping(writes, &row.downtime.outages, from_ms, to_ms);
             downtime.unobserved += usize::from(
-                number < elections && outages.is_empty() && !writes.was_writing(from_ms),
+                number < elections && outages.is_empty() && !was_observed(writes, from_ms, to_ms),
             );
             for outage in outages {
                 let is_shown =
@@ -82,6 +82,12 @@ pub(super) fn update(rows: &mut [Row], writes: &WriteSeries, without_majority: O
             .sort_by(|one, other| one.from_ms.total_cmp(&other.from_ms));
         row.downtime = downtime;
     }
+}
+
+/// Whether a write would have had to wait in a span. The reports about its end may still be on their way.
+fn was_observed(writes: &WriteSeries, from_ms: f64, to_ms: f64) -> bool {
+    let is_reported = !writes.observed(to_ms, f64::INFINITY).is_empty();
+    writes.was_writing(from_ms) && !(is_reported && writes.unknown(from_ms, to_ms).next().is_some())
 }
 
 fn calm(rows: &[Row], position: usize) -> Option<(f64, u32)> {

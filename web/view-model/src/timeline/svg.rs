@@ -405,7 +405,7 @@ fn legend(timeline: &Timeline, width: f64) -> Vec<Vec<(Symbol, &'static str)>> {
         (
             !timeline.unknown.is_empty(),
             Symbol::Unknown,
-            "unknown: no tab could measure",
+            "unknown: no writes, or a stalled tab",
         ),
         (has_faults, Symbol::Fault, "faulty link or disk"),
         (has_flapping, Symbol::LinkUp, "flapping link is up"),

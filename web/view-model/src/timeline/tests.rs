@@ -150,7 +150,7 @@ fn a_downtime_without_an_end_is_a_lower_bound() {
             .ends_with("The longest took at least 5.00 s.")
     );
     assert_eq!(timeline.unknown, [(0.0, 5_000.0), (10_000.0, 60_000.0)]);
-    assert!(svg.contains(">unknown: no tab could measure<"));
+    assert!(svg.contains(">unknown: no writes, or a stalled tab<"));
 }
 
 #[test]

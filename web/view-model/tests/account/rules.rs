@@ -80,7 +80,7 @@ pub fn link_repeats_the_run(browser: &Browser, tab: &Tab, since_ms: f64) -> bool
     if capture
         .remarks
         .iter()
-        .any(|remark| *remark != Remark::ClosedTab)
+        .any(|remark| ![Remark::ClosedTab, Remark::Earlier].contains(remark))
     {
         return false;
     }

@@ -457,3 +457,18 @@ fn writes_that_begin_together_keep_their_latencies() {
         tab.rows()
     );
 }
+
+#[test]
+fn a_failover_that_no_tab_observed_is_not_called_free_of_downtime() {
+    let mut tab = Tab::new();
+    tab.write_during(5.0, |_| {});
+    tab.end(1, Ending::TabClosed);
+    tab.elect(3, 50.0, CampaignCause::Succession(1));
+    tab.script.now_ms += 100.0;
+    tab.write_during(5.0, |_| {});
+    assert!(
+        tab.open(0).contains("no downtime was measured"),
+        "{}",
+        tab.open(0)
+    );
+}
