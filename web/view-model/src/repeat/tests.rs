@@ -333,7 +333,7 @@ fn followers_are_named_one_by_one_if_a_run_would_take_a_healthier_one() {
         .act(ClusterAction::links([(2, 3), (3, 2)], LinkFault::default()));
     assert_eq!(
         tab.wait(1.0).act(Crash(4)).text(),
-        "1/nodes=4,seconds=12/5:cut:follower-leader,follower,follower/6:heal:step1-step1.3/7:crash:step1.4"
+        "1/nodes=4,seconds=12/5:cut:follower-leader,follower,follower/6:heal:step1.3-step1.2,step1,step1.4/7:crash:step1.4"
     );
 }
 
