@@ -47,3 +47,41 @@ impl From<WritesV9> for WriteSeries {
         series
     }
 }
+
+#[test]
+fn a_released_recording_keeps_its_writes_and_the_figures_of_its_outages() {
+    use crate::history::writes::downtime_figure;
+    use crate::results::saved::SavedList;
+    use model::DiskFault;
+    use model::recording::preview::Preview;
+    use tabraft::frame::{self, Kind};
+
+    type Contents = (
+        super::Payload,
+        Vec<Preview>,
+        Vec<DiskFault>,
+        Option<WritesV9>,
+        SavedList,
+    );
+
+    let file = include_bytes!("../../../../tests/released/f72d7d9f/run.tbrf");
+    let (.., old, _): Contents = frame::decode(Kind::Run, file).unwrap();
+    let (old, new) = (
+        old.unwrap(),
+        super::Run::decode(file).unwrap().history.writes,
+    );
+    assert_eq!(new.parts().0, old.groups.each_ref());
+    let figure = |it: &OutageV9| {
+        (
+            it.from_ms,
+            downtime_figure(it.to_ms - it.from_ms, it.is_over),
+        )
+    };
+    let saved = Vec::from_iter(old.outages.iter().chain(&old.open).map(figure));
+    let opened = new.outages(0.0, f64::INFINITY);
+    assert!(!saved.is_empty());
+    assert_eq!(
+        Vec::from_iter(opened.iter().map(|it| (it.from_ms, it.figure()))),
+        saved
+    );
+}
