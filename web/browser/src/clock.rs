@@ -19,6 +19,8 @@ struct Ticking {
 /// Ignore smaller differences between the clocks. They were only read at different moments, or one is being
 /// adjusted.
 const SLEEP_MIN_MS: f64 = 1_000.0;
+/// Another tab's time that is more than a day ahead is taken for an error, because the recording's clock never goes back.
+const SET_BACK_MAX_MS: f64 = 86_400_000.0;
 
 thread_local! {
     /// How far the monotonic clock is behind the wall clock because the computer slept.
@@ -67,7 +69,7 @@ pub fn recording_ms() -> f64 {
 /// Sets [`recording_ms`] forward to the time of another tab, if that is clearly later.
 pub fn advance_recording_to(at_ms: f64) {
     let behind_ms = at_ms - recording_ms();
-    if behind_ms >= SLEEP_MIN_MS {
+    if (SLEEP_MIN_MS..=SET_BACK_MAX_MS).contains(&behind_ms) {
         RECORDING_OFFSET_MS.update(|offset_ms| offset_ms + behind_ms);
     }
 }

@@ -99,7 +99,12 @@ impl Observations {
     }
 
     /// Adds those of another tab, or those from a file.
-    pub(super) fn merge(&mut self, other: Self) {
+    pub(super) fn merge(&mut self, mut other: Self) {
+        // Sorting in the spans of an oversized file could take minutes.
+        keep_last(&mut other.waits.0, WAITS_MAX);
+        keep_last(&mut other.answers.0, ANSWERS_MAX);
+        keep_last(&mut other.observed.0, SPANS_MAX);
+        keep_last(&mut other.stalls.0, SPANS_MAX);
         let Self {
             waits,
             answers,
