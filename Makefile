@@ -118,7 +118,7 @@ test-ci: ## Test what each change must pass: also lints, and the quick cases of 
 
 .PHONY: test-all
 test-all: test-ci ## Test everything: also all other browser cases, more simulated runs and the installation
-	$(call stage,more simulated runs,SEEDS=5000 PAPER_SEEDS=5000 ALL_CUTS=1 ARCHIVE_SEEDS=10000 HOST_SEEDS=3000 TAB_SEEDS=10000 ACCOUNT_SEEDS=2000 cargo test --test account --test archive --test host --test tab --test sim --test core --test way_back)
+	$(call stage,more simulated runs,SEEDS=5000 PAPER_SEEDS=5000 SAVING_SEEDS=5000 ALL_CUTS=1 ARCHIVE_SEEDS=10000 HOST_SEEDS=3000 TAB_SEEDS=10000 ACCOUNT_SEEDS=2000 cargo test --test account --test archive --test host --test tab --test sim --test core --test way_back)
 	@cargo test --no-run --test install
 	$(call stage,package,$(BUILT_TOOL) package target/package)
 	$(call stage,slow browser tests; meanwhile the installation, \

@@ -52,8 +52,10 @@ pub struct InFlight {
 pub struct NextBatch {
     /// Whether messages wait for this batch. If so, it is written as soon as the disk is free.
     pub is_due: bool,
-    /// Whether there is anything to write. A new commit index alone can wait for the next tick.
+    /// Whether there is anything to write. A new commit index alone can wait.
     pub dirty: bool,
+    /// How many ticks have passed since there is something to write.
+    pub waited_ticks: u32,
     pub entries: Vec<LogEntry>,
     /// The size of all entries that were added, including those that others have replaced since.
     pub entry_bytes: u64,
@@ -111,9 +113,13 @@ impl Disk {
         self.in_flight.is_none() && !self.next.is_due
     }
 
-    /// Writes out a commit index that has no other batch to go with, if the disk is idle.
-    pub fn flush_lazily(&mut self) {
-        self.next.is_due |= self.next.dirty && self.in_flight.is_none();
+    /// Call this at each tick. A commit index that has no other batch to go with is written after more than `delay_ticks`,
+    /// if the disk is idle. New members don't wait that long.
+    pub fn flush_lazily(&mut self, delay_ticks: u32) {
+        let next = &mut self.next;
+        next.waited_ticks = next.waited_ticks.saturating_add(next.dirty.into());
+        let has_waited = next.waited_ticks > delay_ticks || next.membership.is_some();
+        next.is_due |= has_waited && self.in_flight.is_none();
     }
 
     /// Returns whether it is durable that `index` is committed. If it isn't, makes sure that it

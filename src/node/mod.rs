@@ -89,6 +89,7 @@ pub use config::{
 use departure::Departure;
 use disk::Disk;
 use facts::{CampaignCause, Facts};
+pub use persist::COMMIT_DELAY_MS;
 use refused::Refusals;
 pub use refused::{Reason, Refused};
 pub use report::{Election, Event, Marks};
@@ -149,6 +150,13 @@ pub enum Input {
     },
 }
 
+impl Input {
+    /// Whether nothing but heartbeats, or their responses, have arrived.
+    pub fn is_heartbeat(&self) -> bool {
+        matches!(self, Self::Receive(envelope) if envelope.body.has_only_heartbeats())
+    }
+}
+
 /// Something the host must do. [`Node::poll`] returns the outputs in order.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Output {
@@ -171,6 +179,8 @@ pub struct Node {
     rules: Rules,
     /// See [`Node::set_disk_handover`].
     disk_handover: bool,
+    /// See [`Node::set_commit_delay`].
+    commit_delay_ticks: u32,
     raw: RawNode<Log>,
     store: Store,
     applied: u64,
@@ -303,6 +313,7 @@ impl Node {
             config,
             rules,
             disk_handover: true,
+            commit_delay_ticks: 0,
             raw: RawNode::new(&raft_config, log, &logger)?,
             store,
             applied,
@@ -470,7 +481,7 @@ impl Node {
         self.give_way_if_disk_hangs();
         self.look_for_leader();
         self.pursue_departure();
-        self.disk.flush_lazily();
+        self.disk.flush_lazily(self.commit_delay_ticks);
         self.disk.pace.age(self.tick);
     }
 

@@ -8,7 +8,24 @@ use super::facts::DiskWrite;
 use super::{Event, Node, Output};
 use crate::wal::{HardState, Record, Snapshot, WriteBatch};
 
+/// The delay that tabs pass to [`Node::set_commit_delay`], in milliseconds. It outlasts the pause between one write a second.
+pub const COMMIT_DELAY_MS: u32 = 1_200;
+
 impl Node {
+    /// Lets a new commit index wait this many ticks for the next entries, so that both share one flush. By default, it is
+    /// stored at the next tick.
+    ///
+    /// Safety doesn't depend on this, because a node that restarts with an older commit index learns the rest from its leader.
+    pub fn set_commit_delay(&mut self, ticks: u32) {
+        self.commit_delay_ticks = ticks;
+    }
+
+    /// Stores a commit index that is still waiting. Call this before a planned stop, and then [`Node::poll`].
+    pub fn flush_commit(&mut self) {
+        self.disk.next.is_due |= self.disk.next.dirty;
+        self.start_persist();
+    }
+
     /// Passes the next batch to the host, if it has to be written now and the disk is free.
     pub(super) fn start_persist(&mut self) {
         if !self.disk.next.is_due || self.disk.in_flight.is_some() {

@@ -3,10 +3,13 @@
 //! Waking a worker costs more than a tick does. So an idle node gets several ticks at
 //! once, and of a leader's heartbeats only the last is sent. Before an idle node handles an
 //! input, it gets the ticks that it is owed. So its timers run as fast as ever.
+//!
+//! [`Ticker::idle_through_writes`] keeps a node idle while it serves reads and writes, because those need no ticks either.
 
 use std::ops::RangeInclusive;
 
 use super::{Input, Node};
+use crate::wire::{Ask, Body, RaftKind, RaftMessage};
 
 /// The time between two heartbeats of an idle leader, in milliseconds.
 const HEARTBEAT_MS: u32 = 200;
@@ -16,6 +19,9 @@ const IDLE_TICK_MS: RangeInclusive<u32> = 50..=100;
 const IDLE_TICKS: u32 = 20;
 /// How many ticks an idle follower waits beyond the next heartbeat.
 const SPARE_TICKS: u32 = 2;
+/// Once all followers have stored a write, the heartbeat that tells them of its commit comes after this many ticks. If the next
+/// write comes sooner, its entries tell them instead.
+const COMMIT_HEARTBEAT_TICKS: u32 = 2;
 
 /// What a node waits for.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -49,6 +55,9 @@ pub struct Ticker {
     /// How many ticks the timer waits for.
     planned: u32,
     idle_ticks: u32,
+    is_idle_through_writes: bool,
+    /// The ticks until a leader's next heartbeat, if the last input has left it idle.
+    heartbeat_in: Option<u32>,
 }
 
 impl Ticker {
@@ -58,6 +67,17 @@ impl Ticker {
             next_ms: now_ms + f64::from(tick_ms),
             planned: 1,
             idle_ticks: 0,
+            is_idle_through_writes: false,
+            heartbeat_in: None,
+        }
+    }
+
+    /// Reads and writes that go well no longer count as activity.
+    #[must_use]
+    pub fn idle_through_writes(self) -> Self {
+        Self {
+            is_idle_through_writes: true,
+            ..self
         }
     }
 
@@ -68,8 +88,12 @@ impl Ticker {
     /// Call this before the node gets an input. If it returns a number, first give that many ticks and
     /// drop their heartbeats. After the input, [`plan`](Self::plan) again.
     pub fn on_input(&mut self, now_ms: f64, node: &Node, input: &Input) -> Option<u32> {
-        let is_heartbeat =
-            matches!(input, Input::Receive(envelope) if envelope.body.has_only_heartbeats());
+        let is_heartbeat = input.is_heartbeat();
+        if self.is_idle_through_writes && !is_heartbeat && is_routine(input) {
+            return self
+                .is_idle()
+                .then(|| self.catch_up_for_routine(now_ms, node, input));
+        }
         // An answer must not put off a leader's next heartbeat.
         let is_answer = is_heartbeat && node.is_leader();
         let owed = (self.is_idle() && !is_answer).then(|| self.catch_up(now_ms));
@@ -77,6 +101,21 @@ impl Ticker {
             self.on_activity();
         }
         owed
+    }
+
+    /// A leader's heartbeat stays due when it was, until all followers have acknowledged its entries. Sending them isn't
+    /// enough: a follower with a slow disk answers only heartbeats, and one that is far behind gets no entries.
+    fn catch_up_for_routine(&mut self, now_ms: f64, node: &Node, input: &Input) -> u32 {
+        if !node.is_leader() {
+            return self.catch_up(now_ms);
+        }
+        let owed = self.passed(now_ms).min(self.planned - 1);
+        self.heartbeat_in = Some(if is_last_acknowledgement(node, input) {
+            COMMIT_HEARTBEAT_TICKS
+        } else {
+            self.planned - owed
+        });
+        self.advance(owed)
     }
 
     fn on_activity(&mut self) {
@@ -91,8 +130,9 @@ impl Ticker {
     /// Returns how long the timer must wait.
     pub fn plan(&mut self, now_ms: f64, awaited: Awaited) -> u32 {
         let heartbeat_ticks = HEARTBEAT_MS / self.tick_ms;
+        let heartbeat_in = self.heartbeat_in.take().unwrap_or(heartbeat_ticks);
         self.planned = match awaited {
-            Awaited::OwnHeartbeat if self.is_idle() => heartbeat_ticks,
+            Awaited::OwnHeartbeat if self.is_idle() => heartbeat_in,
             Awaited::LeadersHeartbeat if self.is_idle() => heartbeat_ticks + SPARE_TICKS,
             _ => 1,
         };
@@ -119,6 +159,47 @@ impl Ticker {
         self.idle_ticks = self.idle_ticks.saturating_add(ticks);
         ticks
     }
+}
+
+/// Whether an input is a step of a read or a write that goes well.
+fn is_routine(input: &Input) -> bool {
+    use RaftKind::{Append, AppendResponse, Heartbeat, HeartbeatResponse};
+    let Input::Receive(envelope) = input else {
+        return matches!(input, Input::Persisted(_) | Input::Again);
+    };
+    match &envelope.body {
+        Body::Requests(requests) | Body::Forwarded { requests, .. } => requests
+            .iter()
+            .all(|request| !matches!(request.ask, Ask::Status | Ask::ChangeMembership(_))),
+        Body::Raft(messages) => messages.iter().all(|message| {
+            let kind = message.kind;
+            !message.reject
+                && matches!(
+                    kind,
+                    Append | AppendResponse | Heartbeat | HeartbeatResponse
+                )
+        }),
+        _ => false,
+    }
+}
+
+/// Whether a leader learns from this input that all followers have its whole log.
+fn is_last_acknowledgement(leader: &Node, input: &Input) -> bool {
+    let Input::Receive(envelope) = input else {
+        return false;
+    };
+    let Body::Raft(messages) = &envelope.body else {
+        return false;
+    };
+    let last = leader.log().last();
+    let is_last = |message: &RaftMessage| {
+        let progress = leader.raw.raft.prs().iter();
+        let behind = progress.filter(|(id, it)| **id != leader.id() && it.matched < last);
+        message.kind == RaftKind::AppendResponse
+            && (message.term, message.index) == (leader.term(), last)
+            && behind.map(|(id, _)| *id).eq([message.from])
+    };
+    messages.iter().any(is_last)
 }
 
 #[cfg(test)]

@@ -146,6 +146,14 @@ impl Scenario {
         self.play_in(&mut world)
     }
 
+    /// Runs the scenario with nodes that save work as those in tabs do: they stay idle through writes, and delay storing their
+    /// commit index.
+    pub fn play_saving_work(&self) -> Outcome {
+        let mut world = self.world();
+        world.saves_work = true;
+        self.play_in(&mut world)
+    }
+
     /// Runs the scenario and describes what happens, one line per event.
     pub fn trace(&self) -> (Outcome, Vec<String>) {
         let mut world = self.world();

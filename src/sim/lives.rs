@@ -123,6 +123,9 @@ impl World {
         match Node::with_rules(config, self.rules, recovered) {
             Ok(mut node) => {
                 node.set_disk_handover(self.disk_handover);
+                if let Some(tick_ms) = self.settings.tick_ms.filter(|_| self.saves_work) {
+                    node.set_commit_delay(crate::node::COMMIT_DELAY_MS / tick_ms as u32);
+                }
                 self.replicas.restarted(id, &node, durable);
                 if let Some(host) = self.hosts.get_mut(&id) {
                     host.state = State::Up(Box::new(node));

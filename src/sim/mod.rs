@@ -150,6 +150,8 @@ pub struct World {
     zombies: BTreeMap<NodeId, Zombie>,
     /// Whether idle nodes get several ticks at once.
     nodes_may_idle: bool,
+    /// Whether nodes stay idle through writes, and delay storing their commit index.
+    saves_work: bool,
     /// The node that is getting the ticks that it is owed.
     drops_heartbeats_of: Option<NodeId>,
 }
@@ -182,6 +184,7 @@ impl World {
             operator: Operator::default(),
             zombies: BTreeMap::new(),
             nodes_may_idle: false,
+            saves_work: false,
             drops_heartbeats_of: None,
         }
     }

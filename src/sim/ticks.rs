@@ -24,8 +24,12 @@ impl World {
         ) else {
             return self.step_node(id, Input::Tick);
         };
-        let timer = host.timer.get_or_insert_with(|| Timer {
-            ticker: Ticker::new(0.0, tick_ms as u32),
+        let ticker = Ticker::new(0.0, tick_ms as u32);
+        let timer = host.timer.get_or_insert(Timer {
+            ticker: match self.saves_work {
+                true => ticker.idle_through_writes(),
+                false => ticker,
+            },
             now_ms: 0.0,
             due_ms: 0.0,
         });

@@ -28,6 +28,7 @@ mod released;
 mod remains;
 mod replay;
 mod room;
+mod saving_work;
 mod steer;
 mod transcripts;
 mod two_replicas;

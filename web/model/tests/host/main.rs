@@ -5,6 +5,7 @@
 
 mod locks;
 mod rules;
+mod saving_work;
 mod scenarios;
 mod world;
 

@@ -33,6 +33,14 @@ pub const REOPEN_MS: f64 = 3_000.0;
 /// How often each situation has occurred.
 pub type Counts = BTreeMap<&'static str, u64>;
 
+/// What all workers together have done.
+#[derive(Debug, Default)]
+pub struct Work {
+    pub flushes: u64,
+    pub heartbeats: u64,
+    pub timers: u64,
+}
+
 pub struct Setup {
     pub nodes: u64,
     pub seed: u64,
@@ -114,6 +122,7 @@ pub struct World {
     /// How many records each read of a crashed leader's log has asked for.
     pub log_reads: Vec<u32>,
     pub counts: Counts,
+    pub work: Work,
 }
 
 impl World {
@@ -138,6 +147,7 @@ impl World {
             published: Vec::new(),
             log_reads: Vec::new(),
             counts: Counts::new(),
+            work: Work::default(),
         };
         world.writer.set_members(ids.clone());
         world.schedule(0, Task::Client(client::Input::Tick));
@@ -208,6 +218,12 @@ impl World {
 
     pub fn node(&self, id: u64) -> &Node {
         self.workers[&id].host.node()
+    }
+
+    /// The commit index that a node would find after a restart.
+    pub fn stored_commit(&self, id: u64) -> u64 {
+        let recovered = wal::replay(CLUSTER, id, &self.disks[&id].tables).unwrap();
+        recovered.hard_state.commit
     }
 
     pub fn leader(&self) -> Option<u64> {
@@ -357,6 +373,7 @@ impl World {
                     let after_ms = worker.frozen_until_ms - self.now_ms;
                     return self.schedule(after_ms, Task::Event(node, epoch, event));
                 }
+                self.work.timers += u64::from(matches!(event, Event::Timer));
                 let now = clocks(
                     self.now_ms,
                     worker.lag_ms,
@@ -442,7 +459,8 @@ impl World {
                 delay_ms,
             } => match (to, &envelope.body) {
                 (Address::Node(_), _) if self.is_partitioned => {}
-                (Address::Node(to), _) => {
+                (Address::Node(to), body) => {
+                    self.work.heartbeats += u64::from(body.has_only_heartbeats());
                     let after_ms = delay_ms.unwrap_or(0.0) as u64 + self.random.u64(1..4);
                     self.schedule(after_ms, Task::Message(to, turn.encode_with(&envelope)))
                 }
@@ -458,6 +476,7 @@ impl World {
                 }
             },
             Action::Write(batch) => {
+                self.work.flushes += 1;
                 let after_ms = worker.disk_fault.delay_ms as u64 + self.random.u64(2..10);
                 self.schedule(after_ms, Task::Commit(node, epoch, batch));
             }

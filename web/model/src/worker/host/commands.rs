@@ -3,6 +3,7 @@
 use tabraft::node::Input;
 use tabraft::wal::Snapshot;
 
+use super::start::apply_conditions;
 use super::{Action, Host};
 use crate::experiments::load::test_keys;
 use crate::protocol::messages::{CommandResult, NodeCommand, WorkerCall};
@@ -23,7 +24,7 @@ impl Host {
             WorkerCall::Campaign => self.submit(Input::Campaign),
             WorkerCall::Update(faults, live, conditions) => {
                 self.node.set_rules(conditions.rules);
-                self.node.set_disk_handover(conditions.disk_handover);
+                apply_conditions(&mut self.node, conditions);
                 self.set_tick_ms(conditions.tick_ms);
                 self.run_turn_without_input();
                 self.link_faults.links = faults;
@@ -36,6 +37,7 @@ impl Host {
 
     fn pause(&mut self) {
         if !self.is_paused {
+            self.flush_commit();
             self.is_paused = true;
             self.run_turn_without_input();
             self.announce(Occurrence::Paused);

@@ -109,6 +109,8 @@ pub struct Host {
     settings: Live,
     tick_ms: u32,
     ticker: Ticker,
+    /// When the timer fires, if it is set.
+    timer_ms: Option<f64>,
     /// When the node last got its ticks.
     ticked_ms: f64,
     /// Set during the ticks that an idle node gets late.
@@ -238,6 +240,12 @@ impl Host {
             self.watch_leader();
         }
         self.observe_end_of_turn(has_changed);
+    }
+
+    /// A backup of a node that doesn't run ends at the commit index on its disk. So a pause and a shutdown store that index.
+    fn flush_commit(&mut self) {
+        self.node.flush_commit();
+        self.run_turn_without_input();
     }
 
     fn write(&mut self, batch: WriteBatch) {

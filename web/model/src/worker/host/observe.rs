@@ -178,6 +178,19 @@ impl Host {
         }
     }
 
+    /// For an idle node that reads or writes. If it has recorded events, it reports with its next tick, as a busy one does.
+    /// Otherwise tabs would draw the first step of a write while the write needs the processor.
+    pub(super) fn publish_during_work(&mut self) {
+        let audience = self.observer.publisher.due_during_work(self.now.ticking_ms);
+        if let Some(audience) = audience.filter(|_| !self.has_unpublished_events()) {
+            self.publish_status(audience);
+        }
+    }
+
+    pub(super) fn has_unpublished_events(&self) -> bool {
+        self.observer.recorder.has_points()
+    }
+
     fn publish_recording_if_due(&mut self) {
         if !self.observer.recorder.holds_back() {
             self.publish_recording();

@@ -421,6 +421,10 @@ impl Recorder {
         }
     }
 
+    pub fn has_points(&self) -> bool {
+        !self.points.is_empty()
+    }
+
     /// The points since the last call.
     pub fn take(&mut self) -> Vec<Point> {
         std::mem::take(&mut self.points)

@@ -34,13 +34,20 @@ impl Host {
             }
             Phase::HandingOver { .. } => self.phase = Phase::HandingOver { call },
             Phase::FinishingWrite(Shutdown::Removed { .. }) => {}
-            _ => self.phase = Phase::FinishingWrite(Shutdown::Requested { call }),
+            _ => self.finish_writing(call),
         }
     }
 
     pub(super) fn end_handover(&mut self) {
         if let Phase::HandingOver { call } = self.phase {
-            self.phase = Phase::FinishingWrite(Shutdown::Requested { call });
+            self.finish_writing(call);
+        }
+    }
+
+    fn finish_writing(&mut self, call: u64) {
+        self.phase = Phase::FinishingWrite(Shutdown::Requested { call });
+        if !self.is_paused {
+            self.flush_commit();
         }
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use tabraft::node::{Config, Node};
+use tabraft::node::{COMMIT_DELAY_MS, Config, Node};
 use tabraft::wal::Recovered;
 use tabraft::wire::ClusterId;
 
@@ -15,6 +15,7 @@ use super::{Action, Host, Now, Phase, ticks};
 use crate::archive::Archiver;
 use crate::protocol::messages::{Assignment, CommandResult, START_CALL};
 use crate::recording::event::Occurrence;
+use crate::settings::change::Conditions;
 use crate::worker::inside::DiskPage;
 use crate::{ApiError, Code};
 
@@ -53,7 +54,7 @@ impl Host {
         let damaged_snapshot = disk.recovered.fell_back_from;
         let mut node = Node::with_rules(config, assignment.conditions.rules, disk.recovered)
             .map_err(|error| ApiError::new(Code::Damaged, error.to_string()))?;
-        node.set_disk_handover(assignment.conditions.disk_handover);
+        apply_conditions(&mut node, assignment.conditions);
         let mut random = fastrand::Rng::with_seed(seed);
         let tick_ms = assignment.conditions.tick_ms;
         let mut host = Self {
@@ -67,6 +68,7 @@ impl Host {
             settings: assignment.live,
             tick_ms,
             ticker: ticks::with_random_phase(now, tick_ms, &mut random),
+            timer_ms: None,
             ticked_ms: now.ticking_ms,
             drops_heartbeats: false,
             random,
@@ -93,4 +95,15 @@ impl Host {
         host.continue_shutdown();
         Ok(host)
     }
+}
+
+/// Passes on the settings that a node has besides its rules and limits. With the paper's rules, people watch each step, so
+/// the commit index isn't delayed.
+pub(super) fn apply_conditions(node: &mut Node, conditions: Conditions) {
+    node.set_disk_handover(conditions.disk_handover);
+    node.set_commit_delay(if conditions.rules.is_paper {
+        0
+    } else {
+        COMMIT_DELAY_MS / conditions.tick_ms
+    });
 }

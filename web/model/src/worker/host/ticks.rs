@@ -9,11 +9,12 @@ use crate::recording::turn::Cause;
 
 /// Nodes often start at once, and get a new tick at once. If they then ticked in step, they would split more votes.
 pub(super) fn with_random_phase(now: Now, tick_ms: u32, random: &mut Rng) -> Ticker {
-    Ticker::new(now.ticking_ms - random.f64() * f64::from(tick_ms), tick_ms)
+    Ticker::new(now.ticking_ms - random.f64() * f64::from(tick_ms), tick_ms).idle_through_writes()
 }
 
 impl Host {
     pub(super) fn on_timer(&mut self) {
+        self.timer_ms = None;
         let ticks = self.ticker.on_timer(self.now.ticking_ms);
         // A paused node loses its ticks, because a frozen tab's timers don't accumulate either.
         if !self.is_paused {
@@ -36,12 +37,13 @@ impl Host {
         else {
             return self.run_turn(input, cause);
         };
+        let is_heartbeat = input.is_heartbeat();
         self.tick_silently(owed);
         self.run_turn(input, cause);
-        // A node that has got work reports with its next tick, as a busy one does. Otherwise pages would
-        // draw the first step of a write while the write needs the processor.
-        if self.ticker.is_idle() {
-            self.publish_if_due();
+        match (self.ticker.is_idle(), is_heartbeat) {
+            (true, true) => self.publish_if_due(),
+            (true, false) => self.publish_during_work(),
+            (false, _) => {}
         }
         self.set_timer();
     }
@@ -55,15 +57,22 @@ impl Host {
     }
 
     pub(super) fn set_timer(&mut self) {
-        // With lossy links, fewer heartbeats would mean more elections.
-        let awaited = if self.link_faults.links.is_empty() && !self.is_paused {
+        // With lossy links, fewer heartbeats would mean more elections. And a crash loses the events that aren't published yet.
+        let may_wait =
+            self.link_faults.links.is_empty() && !self.is_paused && !self.has_unpublished_events();
+        let awaited = if may_wait {
             Awaited::by(&self.node)
         } else {
             Awaited::Tick
         };
-        let wait_ms = self.ticker.plan(self.now.ticking_ms, awaited);
-        let at_ms = self.now.ticking_ms + f64::from(wait_ms);
-        self.act(Action::SetTimer { at_ms });
+        let now_ms = self.now.ticking_ms;
+        let at_ms = now_ms + f64::from(self.ticker.plan(now_ms, awaited));
+        // A timer that is set anew for each input might never fire under load.
+        let is_set = |old_ms: f64| (old_ms.max(now_ms) - at_ms).abs() < 1.0;
+        if !self.timer_ms.is_some_and(is_set) {
+            self.timer_ms = Some(at_ms);
+            self.act(Action::SetTimer { at_ms });
+        }
     }
 
     pub(super) fn set_tick_ms(&mut self, tick_ms: u32) {
