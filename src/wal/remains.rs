@@ -86,6 +86,14 @@ impl Remains {
         self.snapshot.is_nothing()
     }
 
+    /// Notes that the node had applied this index, which may be beyond the commit index that it has stored. A node applies only
+    /// what is on its disk. But a damaged disk can show entries that were replaced since, so there this changes nothing.
+    pub fn note_applied(&mut self, index: u64) {
+        if self.damage.is_none() {
+            self.commit = self.commit.max(index);
+        }
+    }
+
     /// The state after the entries that are known to be committed. The membership is still that of the snapshot.
     pub fn committed(mut self) -> Snapshot {
         let commit = self.commit;

@@ -280,3 +280,23 @@ fn discarded_entries_of_a_later_term_lose_against_committed_ones() {
         Some(0)
     );
 }
+
+#[test]
+fn an_applied_index_counts_as_committed_only_on_an_intact_disk() {
+    let mut cluster = Steered::led(settings(1), 3);
+    cluster.puts("key/", 5);
+    let leader = cluster.leader().unwrap();
+    cluster.isolate(leader);
+    let write = cluster.next_write(Some(put("last", "1")));
+    cluster.ask(leader, write);
+    cluster.run(40);
+    let mut tables = cluster.world.hosts[&leader].disk.tables.clone();
+    let keys = |tables: &Tables, applied| {
+        let mut remains = Remains::read(CLUSTER, leader, tables).unwrap();
+        remains.note_applied(applied);
+        remains.committed().store.len()
+    };
+    assert_eq!([keys(&tables, 0), keys(&tables, u64::MAX)], [5, 6]);
+    tables.records.push((u64::MAX >> 12, b"damage".to_vec()));
+    assert_eq!(keys(&tables, u64::MAX), 5);
+}

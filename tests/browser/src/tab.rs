@@ -260,7 +260,7 @@ impl Tab {
         self.call("put", json!([key, value, patient()])).await
     }
 
-    /// Writes a key, and waits until node `id` has stored the write's commit index. The node does that at its next tick, and
+    /// Writes a key, and waits until node `id` has stored the write's commit index. The node does that a second later, and
     /// a disk fault that is injected earlier would hit that record.
     pub async fn put_stored(&self, id: u64, key: &str, value: &str) -> Result<()> {
         let index = self.put(key, value).await?["index"].clone();

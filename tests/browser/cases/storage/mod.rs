@@ -50,6 +50,11 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, lost_data::lost_record),
     entry!(CHROMIUM of BOTH, lost_data::lost_majority).quick(),
     entry!(CHROMIUM, recovery::damaged_disks_are_read).quick(),
+    entry!(
+        CHROMIUM,
+        recovery::a_backup_of_a_down_node_has_its_last_write
+    )
+    .quick(),
     entry!(CHROMIUM, recovery::a_lost_file_costs_only_its_record),
     entry!(CHROMIUM, recovery::a_loss_is_confirmed_first),
     entry!(CHROMIUM, recovery::a_damaged_node_is_not_moved),

@@ -12,6 +12,20 @@ async fn keys_in_backup(tab: &Tab, node: u64) -> Result<u64> {
     tab.eval(restore, json!(node)).await
 }
 
+/// Right after a write, no disk says yet that it is committed.
+pub async fn a_backup_of_a_down_node_has_its_last_write(case: &Case) -> Result<()> {
+    let tab = case.open_healthy(3, "&revive=manual").await?;
+    let end_after_write = "const { index } = await tabraft.put(args.end, '1');
+        while ((await tabraft.status()).nodes.find(({ id }) => id === args.id).applied < index);
+        await tabraft[args.end](args.id)";
+    for (id, end) in [(1, "crash"), (2, "stop")] {
+        tab.run(end_after_write, json!({ "id": id, "end": end }))
+            .await?;
+        ensure!(keys_in_backup(&tab, id).await? == id, "after {end}");
+    }
+    Ok(())
+}
+
 /// No node can start, but each has a snapshot with all keys.
 pub async fn damaged_disks_are_read(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "&revive=manual").await?;

@@ -81,7 +81,10 @@ impl Snapshots {
                 state => return Ok(NodeState::whole(state?)),
             }
         }
-        let remains = self.remains(id).await?;
+        // A node that crashes soon after a write hasn't stored that the write is committed.
+        let applied = self.peers.state().node(id).applied;
+        let mut remains = self.remains(id).await?;
+        remains.note_applied(applied);
         Ok(NodeState {
             is_cut: remains.is_cut,
             state: remains.committed(),
