@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use futures_channel::oneshot;
-use gloo_timers::callback::Interval;
+use gloo_timers::callback::{Interval, Timeout};
 use tabraft::client::{Call, Client, Error, Input, Operation, Output, Writes};
 use tabraft::wire::{Answer, Ask, Body, Envelope};
 use wasm_bindgen::JsValue;
@@ -21,6 +21,8 @@ use model::protocol::names;
 use model::{CallOptions, Traffic};
 
 const TICK_MS: u32 = 25;
+/// How often to close the channels that weren't used meanwhile, in milliseconds. Opening one costs more than a request does.
+const CLOSE_EVERY_MS: u32 = 1_500;
 
 /// Who waits for a call, and when it was made on the cluster's clock.
 type Caller = (oneshot::Sender<Result<Answer, Error>>, f64);
@@ -39,8 +41,9 @@ pub struct Requests {
     callers: RefCell<BTreeMap<u64, Caller>>,
     last_call: Cell<u64>,
     inbox: OnceCell<Channel>,
-    /// The nodes' inboxes. They are closed while idle, because each gets what other tabs send, too.
-    channels: RefCell<BTreeMap<u64, Channel>>,
+    /// The nodes' inboxes, each with whether it was used recently. Unused ones are closed, because each gets what other tabs
+    /// send, too.
+    channels: RefCell<BTreeMap<u64, (Channel, bool)>>,
     ticker: RefCell<Option<Interval>>,
     will_flush: Cell<bool>,
     asked_node: Cell<u64>,
@@ -106,7 +109,7 @@ impl Requests {
     }
 
     pub fn handle(&'static self, input: Input) {
-        let (is_tick, is_flush) = (matches!(input, Input::Tick), matches!(input, Input::Flush));
+        let is_flush = matches!(input, Input::Flush);
         let mut client = self.client.borrow_mut();
         client.handle(call_clock_ms(), input);
         // Only a flush sends a call for the first time.
@@ -142,10 +145,21 @@ impl Requests {
         if !client.is_idle() {
             let start = || Interval::new(TICK_MS, || self.handle(Input::Tick));
             self.ticker.borrow_mut().get_or_insert_with(start);
-        } else if is_tick {
+        } else {
             self.ticker.take();
-            self.channels.take();
         }
+    }
+
+    /// Goes on until all channels are closed.
+    fn close_unused_channels_later(&'static self) {
+        let close = || {
+            let mut channels = self.channels.borrow_mut();
+            channels.retain(|_, (_, was_used)| std::mem::take(was_used));
+            if !channels.is_empty() {
+                self.close_unused_channels_later();
+            }
+        };
+        Timeout::new(CLOSE_EVERY_MS, close).forget();
     }
 
     /// The write that was sent with this ticket, and the [`Client::answered_below`] of its session.
@@ -167,7 +181,7 @@ impl Requests {
         self.asked_node.get()
     }
 
-    fn send(&self, to: u64, envelope: &Envelope) -> Result<(), JsValue> {
+    fn send(&'static self, to: u64, envelope: &Envelope) -> Result<(), JsValue> {
         if let Body::Requests(all) = &envelope.body
             && all.iter().any(|request| {
                 matches!(
@@ -179,12 +193,18 @@ impl Requests {
             self.asked_node.set(to);
         }
         let mut channels = self.channels.borrow_mut();
-        let channel = match channels.entry(to) {
+        let was_empty = channels.is_empty();
+        let (channel, was_used) = match channels.entry(to) {
             Entry::Occupied(open) => open.into_mut(),
             Entry::Vacant(new) => {
-                new.insert(Channel::sender(&names::node_channel(self.cluster, to))?)
+                let name = names::node_channel(self.cluster, to);
+                new.insert((Channel::sender(&name)?, false))
             }
         };
+        *was_used = true;
+        if was_empty {
+            self.close_unused_channels_later();
+        }
         channel.send_bytes(&envelope.encode())
     }
 
