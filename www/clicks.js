@@ -26,6 +26,10 @@ const NOTE_MS = 5000;
 
 /** The controls that were on the screen during the last second, the oldest sample first. @type {Seen[][]} */
 let samples = [];
+/** The controls as they were last measured. @type {Seen[]} */
+let onScreen = [];
+let mayHaveChanged = true;
+const mutations = new MutationObserver(noteChange);
 /** When the visitor last did something that changes the page. They expect the changes that follow at once. */
 let actedMs = -Infinity;
 /** The last click that began a press. @type {{ event: MouseEvent, control: Element | null, repeats: boolean } | undefined} */
@@ -49,15 +53,27 @@ function actionOf(control) {
 function sample() {
   // While a button is held down, the samples from before that press still count.
   if (document.hidden || performance.now() - actedMs < DOUBLE_CLICK_MS || document.documentElement.matches(":active")) return;
-  const seen = [];
+  if (mayHaveChanged) measure();
+  samples = [...samples, onScreen].slice(-SAMPLES_KEPT);
+  if (!samples.flat().some(isPressed)) pressed = undefined;
+}
+
+/** Measuring makes the browser update its layout and its animations, so it is only repeated after a change. */
+function measure() {
+  onScreen = [];
   for (const control of document.querySelectorAll(CONTROLS)) {
     const box = control.getBoundingClientRect();
     // Whoever points at a disabled button waits for it to change.
     if (!box.width || control.matches(":disabled, [aria-disabled=true]")) continue;
-    seen.push({ control, action: actionOf(control), box, hasFocus: control === document.activeElement });
+    onScreen.push({ control, action: actionOf(control), box, hasFocus: control === document.activeElement });
   }
-  samples = [...samples, seen].slice(-SAMPLES_KEPT);
-  if (!samples.flat().some(isPressed)) pressed = undefined;
+  mayHaveChanged = false;
+  mutations.observe(document, { subtree: true, childList: true, attributes: true, characterData: true });
+}
+
+function noteChange() {
+  mayHaveChanged = true;
+  mutations.disconnect();
 }
 
 /** @param {Seen} seen */
@@ -66,6 +82,7 @@ function isPressed(seen) {
 }
 
 function expectChanges() {
+  noteChange();
   samples = [];
   actedMs = performance.now();
 }
@@ -135,7 +152,12 @@ function guard(event) {
   expectChanges();
 }
 
-setInterval(sample, SAMPLE_MS);
+// It fires together with the page's other timers; see web/browser/src/beat.rs.
+setTimeout(() => setInterval(sample, SAMPLE_MS), SAMPLE_MS - (performance.now() % SAMPLE_MS));
+// These can change the layout or the focus without a mutation. A style sheet's `load` doesn't reach the window.
+for (const type of ["scroll", "focusin", "focusout", "pointerover", "load", "toggle", "transitionend"]) {
+  document.addEventListener(type, noteChange, true);
+}
 addEventListener("click", guard, true);
 addEventListener("pointerdown", (event) => (isMouse = event.pointerType === "mouse"), true);
 addEventListener("keydown", (event) => ["Enter", " "].includes(event.key) || expectChanges(), true);

@@ -1,6 +1,7 @@
 //! Wrappers around browser APIs that pages and workers both use.
 //!
 //! - [`ascii`]: long strings as bytes
+//! - [`beat`]: timers that fire together
 //! - [`channel`]: `BroadcastChannel`; [`lock`]: Web Locks, which allow at most one live host per node
 //! - [`clock`]: the time; [`deadline`]: time limits; [`random`]: random numbers
 //! - [`deflate`]: making bytes smaller
@@ -13,6 +14,7 @@
 //! - [`web_storage`]: the storage for small texts
 
 pub mod ascii;
+pub mod beat;
 pub mod channel;
 pub mod clock;
 pub mod deadline;

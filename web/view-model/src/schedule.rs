@@ -26,6 +26,11 @@ const CALM: Tempo = Tempo {
     points_ms: 0.0,
     events_ms: 250.0,
 };
+const BRISK: Tempo = Tempo {
+    status_ms: 250.0,
+    points_ms: 0.0,
+    events_ms: 250.0,
+};
 const STEADY: Tempo = Tempo {
     status_ms: 500.0,
     points_ms: 1_000.0,
@@ -41,6 +46,8 @@ const BUSY: Tempo = Tempo {
 /// below `CALM_BELOW`.
 const BUSY_FROM: f64 = 1_000.0;
 const CALM_BELOW: f64 = 500.0;
+/// From this rate on, a value is replaced before anybody can read it.
+const BRISK_FROM: f64 = 12.0;
 /// From this rate on, nobody can follow single entries.
 const STEADY_FROM: f64 = 40.0;
 /// This many entries at that rate count at once. The first frames of a load cost most, because
@@ -61,6 +68,7 @@ const SERIES_APART_MS: std::ops::Range<f64> = 100.0..2_000.0;
 pub struct Effort {
     /// When the commit index was last measured, and its value.
     last: Option<(f64, u64)>,
+    is_brisk: bool,
     is_steady: bool,
     /// When a node last died, and how many deaths the series has had.
     deaths: (f64, u32),
@@ -101,7 +109,7 @@ impl Effort {
         }
         self.busy =
             self.keeps_dying(now_ms) || rate >= if self.busy { CALM_BELOW } else { BUSY_FROM };
-        self.is_steady = rate >= STEADY_FROM;
+        (self.is_brisk, self.is_steady) = (rate >= BRISK_FROM, rate >= STEADY_FROM);
         self.last = Some((now_ms, commit));
     }
 }
@@ -140,6 +148,7 @@ impl Due {
         ) {
             (true, _) => &BUSY,
             (_, true) => &STEADY,
+            _ if self.effort.is_brisk => &BRISK,
             _ => &CALM,
         }
     }
@@ -234,7 +243,13 @@ impl Due {
     pub fn take_turn(&mut self, now: f64) -> (bool, Vec<Event>) {
         let [status, events] = self.waited_ms(now).map(|waited| waited >= 0.0);
         if status {
-            (self.status, self.status_at) = (false, now);
+            // The page's other timers fire at multiples of this time, so all their changes share a frame.
+            let past_beat = if self.effort.is_brisk {
+                now % BRISK.status_ms
+            } else {
+                0.0
+            };
+            (self.status, self.status_at) = (false, now - past_beat);
         }
         let mut new = Vec::new();
         if events {
@@ -349,7 +364,7 @@ mod tests {
             };
             (10_000..15_000).filter(is_shown).count()
         };
-        assert_eq!([10, 100, 5_000].map(shown), [50, 10, 5]);
+        assert_eq!([10, 20, 100, 5_000].map(shown), [50, 20, 10, 5]);
     }
 
     #[test]

@@ -39,8 +39,7 @@ pub mod windows;
 
 use std::cell::Cell;
 use std::rc::Rc;
-
-use gloo_timers::callback::Interval;
+use std::time::Duration;
 
 use self::archive::Archive;
 use self::backend::Backend;
@@ -65,6 +64,7 @@ use crate::requests::Requests;
 use crate::state::PageState;
 use crate::tabs::Tabs;
 use crate::time::Time;
+use browser::beat;
 use browser::random::random_number;
 use model::api::notice::Cause;
 use model::cluster::state::ClusterRecord;
@@ -74,7 +74,7 @@ use model::tab::Tab;
 use model::{ApiError, Code, Status, Traffic};
 
 /// How often to renew this page's subscription to the nodes' statuses, in milliseconds.
-const FOLLOW_EVERY_MS: u32 = 250;
+const FOLLOW_EVERY: Duration = Duration::from_millis(250);
 
 pub struct Control {
     pub nodes: &'static Nodes,
@@ -200,7 +200,7 @@ impl Control {
     /// Follows the nodes closely whenever somebody can see this page.
     pub(crate) fn follow_nodes(&'static self) {
         self.peers.follow_nodes();
-        Interval::new(FOLLOW_EVERY_MS, || self.peers.follow_nodes()).forget();
+        beat::every(FOLLOW_EVERY, || self.peers.follow_nodes());
     }
 
     pub(crate) fn status(&self) -> Status {

@@ -94,7 +94,7 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
                 .logs
                 .then(|| {
                     view! {
-                        <Logs shown selection named=guide.entry labels=guide.labels details marked>
+                        <Logs shown selection named=guide.entry labels=guide.labels details marked is_covered=has_timeline>
                             <div class="openers">
                                 <Openers shown diagram />
                                 <DetailsButton details />

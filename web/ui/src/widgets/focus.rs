@@ -10,6 +10,7 @@ use leptos::web_sys::{
 use wasm_bindgen::JsCast;
 
 use super::control::{selector, selector_of_id};
+use browser::beat;
 use model::Status;
 use view_model::navigation::control::Control;
 
@@ -138,10 +139,11 @@ pub fn keep(status: RwSignal<Status>) {
     });
     Effect::new(move |_| {
         status.track();
-        look_when_drawn(held);
+        // A status is set in an animation frame, so this runs when that frame is drawn.
+        set_timeout(move || look(held), Duration::ZERO);
     });
     // Buttons also disappear while no status changes, and not all browsers tell.
-    set_interval(move || look(held), LOOK_EVERY);
+    beat::every(LOOK_EVERY, move || look(held));
 }
 
 fn neighbours(element: &Element) -> Vec<Element> {

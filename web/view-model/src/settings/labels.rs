@@ -17,7 +17,7 @@ pub fn explanation(setting: &Setting, settings: &Settings, voters: usize) -> Str
             grouped(2 * settings.timeout_ms()),
             grouped(settings.tick_ms),
             idle_heartbeat_ms(settings)
-                .map(|ms| format!(", or every {ms} ms while the cluster is idle"))
+                .map(|ms| format!(" after a disturbance, and otherwise every {ms} ms, unless new entries take their place"))
                 .unwrap_or_default()
         ),
         "revive" if settings.revives(voters) => {

@@ -37,7 +37,7 @@ use view_model::logs::window::Window;
 use view_model::text::figures::grouped;
 
 /// `named` is the entry that the guide speaks of, and `labels` are its names for the nodes.
-/// `children` are at the end of the title's row.
+/// `is_covered` says that another view has taken their place. `children` are at the end of the title's row.
 #[component]
 pub fn Logs(
     shown: Shown,
@@ -46,11 +46,13 @@ pub fn Logs(
     labels: RwSignal<Vec<String>>,
     details: RwSignal<bool>,
     marked: Marked,
+    is_covered: Memo<bool>,
     children: Children,
 ) -> impl IntoView {
     let panel = NodeRef::<html::Section>::new();
     let track = NodeRef::<html::Div>::new();
-    let follows = shown.follows(in_sight(panel));
+    let would_follow = shown.follows(in_sight(panel));
+    let follows = Memo::new(move |_| would_follow.get() && !is_covered.get());
     let size = size_of(track);
     let scroll = Scroll::new(shown, follows, size);
     let window = scroll.window;
@@ -80,7 +82,8 @@ pub fn Logs(
     });
     Effect::new(move |_| {
         let Window { from, to } = window.get();
-        shown.want_commands(scroll.has_commands.get().then_some((from, to)));
+        let wants_commands = scroll.has_commands.get() && !is_covered.get();
+        shown.want_commands(wants_commands.then_some((from, to)));
     });
     let outline = move || {
         let index = named.get()?;

@@ -47,7 +47,7 @@ pub fn Heartbeats(shown: Shown, ring: StoredValue<Ring>) -> impl IntoView {
     };
     view! {
         <div class="heartbeats" aria-hidden="true">
-            <For each=move || shown.heartbeats() key=|it| it.to children=draw />
+            <For each=move || shown.heartbeats() key=|(round, it)| (*round, it.to) children=move |(_, it)| draw(it) />
         </div>
     }
 }

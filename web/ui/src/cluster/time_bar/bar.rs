@@ -14,7 +14,7 @@ use crate::state::replay::Replay;
 use crate::state::shown::player::Player;
 use crate::widgets::focus::focus_first;
 use crate::widgets::time::time_of_day;
-use browser::clock;
+use browser::{beat, clock};
 use view_model::navigation::replays::ReplayInput;
 use view_model::summary::Summary;
 use view_model::term_colours::TermColours;
@@ -45,7 +45,7 @@ pub fn TimeBar(
             now.set(clock::cluster_ms());
         }
     };
-    set_interval(tick, Duration::from_secs(1));
+    beat::every(Duration::from_secs(1), tick);
     let moment = move || match player.shown.past_ms() {
         None => virtual_time.with(|moment| format!("{:.3} s", moment.ms / 1_000.0)),
         Some(_) if replay.is_on() => replay.place().unwrap_or_default(),

@@ -10,7 +10,7 @@ use crate::state::live::Client;
 use crate::state::shown::player::Player;
 use crate::widgets::time::{exact, time_of_day};
 use crate::widgets::visibility::in_sight;
-use browser::clock;
+use browser::{beat, clock};
 use model::Event;
 use view_model::history::events::EVENTS_MAX;
 use view_model::text::bidi::isolated;
@@ -52,7 +52,7 @@ pub fn Events(player: Player, client: Client) -> impl IntoView {
             now.set(clock::cluster_ms());
         }
     };
-    set_interval(tick, Duration::from_secs(1));
+    beat::every(Duration::from_secs(1), tick);
     Effect::new(move |_| {
         if seen.get() {
             now.set(clock::cluster_ms());

@@ -21,12 +21,14 @@ use crate::state::live::Live;
 use crate::state::shown::player::Player;
 use crate::widgets::signal::set_if_changed;
 use crate::widgets::time::time_of_day;
-use browser::clock;
+use browser::{beat, clock};
 use view_model::time_bar::axis::Zoom;
 use view_model::time_bar::picture::Picture;
 
 /// Minimum time between two redraws, unless a person does something.
 const DRAW_EVERY: Duration = Duration::from_millis(500);
+/// The same while only the nodes' figures change, in milliseconds.
+const DRAW_EVERY_QUIET_MS: f64 = 900.0;
 /// The same while the cluster is busy, in milliseconds.
 const DRAW_EVERY_BUSY_MS: f64 = 2_000.0;
 /// The same while nothing but the time changes.
@@ -85,15 +87,18 @@ impl View {
                 zoom.set(Zoom::All);
             }
         });
-        let has_news = StoredValue::new(true);
+        let (has_news, has_new_figures) = (StoredValue::new(true), StoredValue::new(true));
         Effect::new(move |_| {
-            live.status.track();
             live.faults.track();
             live.events.track();
-            live.pace.track();
             live.wrote.track();
             live.virtual_time.with(|_| ());
             has_news.set_value(true);
+        });
+        Effect::new(move |_| {
+            live.status.track();
+            live.pace.track();
+            has_new_figures.set_value(true);
         });
         let tick = move || {
             // While the past is shown, the picture stands still.
@@ -105,20 +110,23 @@ impl View {
             let least_ms = match (live.busy.get_untracked(), has_news.get_value()) {
                 (true, _) => DRAW_EVERY_BUSY_MS,
                 (_, true) => 0.0,
-                (_, false) => DRAW_EVERY_IDLE_MS,
+                _ if has_new_figures.get_value() => DRAW_EVERY_QUIET_MS,
+                _ => DRAW_EVERY_IDLE_MS,
             };
             let gone_on =
                 clock::recording_ms() - span.to_ms >= least_ms.max(span.length_ms() * PIXEL);
             // Simulated time may stand still, or go back.
-            let gone_on = gone_on || player.shown.capabilities.time && has_news.get_value();
+            let has_changed = has_news.get_value() || has_new_figures.get_value();
+            let gone_on = gone_on || player.shown.capabilities.time && has_changed;
             // Until a node is drawn, the panel doesn't have its final height.
             let no_node = picture.with_untracked(|p| p.rows.len() < 2);
             if !stands && (no_node || (gone_on && !document().hidden())) {
                 has_news.set_value(false);
+                has_new_figures.set_value(false);
                 draw();
             }
         };
-        set_interval(tick, DRAW_EVERY);
+        beat::every(DRAW_EVERY, tick);
         Self { zoom, picture }
     }
 }

@@ -11,6 +11,7 @@ use crate::state::live::Client;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::chooser::{chooser, numbers, sizes};
 use crate::widgets::signal::set_if_changed;
+use browser::beat;
 use model::ApiError;
 use model::experiments::load::plan::Plan;
 use model::experiments::load::{Figures, OperationKind};
@@ -80,7 +81,7 @@ pub fn Load(client: Client) -> impl IntoView {
         }
         set_if_changed(figures, next);
     };
-    set_interval(look, LOOK_EVERY);
+    beat::every(LOOK_EVERY, look);
     let runs = Memo::new(move |_| figures.with(|it| it.as_ref().is_some_and(|it| it.running)));
     let start = move |event: SubmitEvent| {
         event.prevent_default();

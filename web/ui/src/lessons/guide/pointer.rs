@@ -11,6 +11,7 @@ use crate::widgets::focus::{bring_into_view, is_shown};
 use crate::widgets::highlight::all;
 use crate::widgets::reveal::{all_panels, reveal};
 use crate::widgets::signal::set_if_changed;
+use browser::beat;
 use model::Status;
 use view_model::navigation::control::Control;
 
@@ -43,7 +44,7 @@ pub fn follow(status: RwSignal<Status>) {
             highlight(&controls, false);
         }
     };
-    set_interval(renew, RENEW_EVERY);
+    beat::every(RENEW_EVERY, renew);
 }
 
 fn highlight(controls: &[Control], is_new: bool) {

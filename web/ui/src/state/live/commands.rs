@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
 use super::{Client, Live};
+use browser::beat;
 
 /// How often to ask, and the same in a room, where all devices get each question and answer.
 const EVERY: [Duration; 2] = [Duration::from_millis(500), Duration::from_secs(4)];
@@ -48,5 +49,5 @@ pub fn follow(client: Client, live: Live) {
             is_asking.set_value(false);
         });
     };
-    set_interval(ask, EVERY[usize::from(client.cluster().room().is_some())]);
+    beat::every(EVERY[usize::from(client.cluster().room().is_some())], ask);
 }

@@ -18,7 +18,7 @@ use tabraft::check::journal::Standing;
 
 use super::{Live, Reports, sorted_ids, window_status};
 use crate::widgets::signal::set_if_changed;
-use browser::clock;
+use browser::{beat, clock};
 use model::recording::event::EventCode;
 use model::recording::message::{Message, MessageKind};
 use model::recording::point::{Point, What};
@@ -68,12 +68,11 @@ pub fn subscribe(cluster: Cluster, live: Live, reports: Reports, on_jump: impl F
     // Also records while nothing is drawn: in hidden tabs, and what was skipped because it came too
     // early.
     live.record();
-    set_interval(
-        move || live.record(),
-        Duration::from_millis(2 * EVERY_MS as u64),
-    );
+    beat::every(Duration::from_millis(2 * EVERY_MS as u64), move || {
+        live.record()
+    });
     let metered = updates.clone();
-    set_interval(move || metered.measure_pace(), PACE_EVERY);
+    beat::every(PACE_EVERY, move || metered.measure_pace());
     cluster
         .page
         .updates

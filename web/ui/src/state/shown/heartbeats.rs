@@ -22,14 +22,20 @@ const MOTION_MS: u32 = 1_100;
 const ROUNDS: u32 = 60_000_u32.div_ceil(ANSWER_MS + MOTION_MS);
 
 impl Shown {
-    /// The heartbeats of this round.
-    pub fn heartbeats(self) -> Vec<Heartbeat> {
-        let mut all = self.heartbeats.get();
+    /// The heartbeats of this round, each with the round's number.
+    pub fn heartbeats(self) -> Vec<(u32, Heartbeat)> {
+        let (round, mut all) = self.heartbeats.get();
         all.retain(|it| {
             self.wants_heartbeats()
                 && self.status(|status| self.faults(|faults| fits(it, status, faults)))
         });
-        all
+        Vec::from_iter(all.into_iter().map(|heartbeat| (round, heartbeat)))
+    }
+
+    /// The new dots replace the old ones, which have faded. Removing those earlier would cost another frame.
+    fn begin_round(self, all: Vec<Heartbeat>) {
+        let round = self.heartbeats.read_untracked().0.wrapping_add(1);
+        self.heartbeats.set((round, all));
     }
 
     fn wants_heartbeats(self) -> bool {
@@ -72,11 +78,11 @@ pub fn sample(client: Client, shown: Shown) {
             }
             TimeoutFuture::new(ANSWER_MS).await;
             let all = std::mem::take(&mut *received.write_value()).into_values();
-            shown.heartbeats.set(all.filter(|_| is_wanted).collect());
+            shown.begin_round(all.filter(|_| is_wanted).collect());
             TimeoutFuture::new(MOTION_MS).await;
-            shown.heartbeats.set(Vec::new());
             *rounds_left.write_value() -= 1;
         }
+        shown.begin_round(Vec::new());
     };
     let wake = move || {
         if std::mem::replace(&mut *rounds_left.write_value(), ROUNDS) == 0 {

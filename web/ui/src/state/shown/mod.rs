@@ -66,7 +66,7 @@ pub struct Shown {
     /// The saved run that is shown instead of the live cluster, if any. `past` is then a moment in
     /// that run.
     run: RwSignal<Option<Arc<Run>>>,
-    heartbeats: RwSignal<Vec<Heartbeat>>,
+    heartbeats: RwSignal<(u32, Vec<Heartbeat>)>,
     /// Whether anybody can see the views of the cluster.
     pub is_visible: Memo<bool>,
     /// The node whose view takes their place.

@@ -23,7 +23,7 @@ use super::Shown;
 use crate::state::choice::Choice;
 use crate::state::live::Client;
 use crate::widgets::signal::set_if_changed;
-use browser::clock;
+use browser::{beat, clock};
 use model::experiments::load::test_keys::is_test_key;
 use model::{ApiError, CallOptions, Consistency, NodeStatus, State, Status};
 use tabraft::kv::page::{Query, Row, Values};
@@ -250,7 +250,7 @@ impl KeySource {
             }
             let after = match (failed, self.shown.live.busy.get_untracked()) {
                 (true, _) => AFTER_FAILURE,
-                (_, false) => EVERY,
+                (_, false) => beat::until_next(EVERY),
                 (_, true) if self.seen.get_untracked() => EVERY_BUSY,
                 (_, true) => EVERY_UNSEEN,
             };
