@@ -19,6 +19,8 @@ const DOUBLE_CLICK_PIXELS = 16;
 const DELIBERATE_MS = 300;
 /** People need up to a second to notice a change and hold back their click. */
 const SAMPLE_MS = 250;
+/** A timer may fire this early. */
+const EARLY_MS = 5;
 const SAMPLES_KEPT = 4;
 const NOTE_MS = 5000;
 
@@ -152,8 +154,13 @@ function guard(event) {
   expectChanges();
 }
 
-// It fires together with the page's other timers; see web/browser/src/beat.rs.
-setTimeout(() => setInterval(sample, SAMPLE_MS), SAMPLE_MS - (performance.now() % SAMPLE_MS));
+/** It fires together with the page's other timers, as in web/browser/src/beat.rs. */
+function sampleRegularly() {
+  setTimeout(sampleRegularly, Math.ceil(SAMPLE_MS + EARLY_MS - ((performance.now() + EARLY_MS) % SAMPLE_MS)));
+  sample();
+}
+
+sampleRegularly();
 // These can change the layout or the focus without a mutation. A style sheet's `load` doesn't reach the window.
 for (const type of ["scroll", "focusin", "focusout", "pointerover", "load", "toggle", "transitionend"]) {
   document.addEventListener(type, noteChange, true);

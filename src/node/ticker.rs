@@ -31,6 +31,8 @@ pub enum Awaited {
     OwnHeartbeat,
     /// It has just heard from its leader.
     LeadersHeartbeat,
+    /// The same, but its host has something to do at the second tick from now.
+    SecondTick,
 }
 
 impl Awaited {
@@ -134,6 +136,7 @@ impl Ticker {
         self.planned = match awaited {
             Awaited::OwnHeartbeat if self.is_idle() => heartbeat_in,
             Awaited::LeadersHeartbeat if self.is_idle() => heartbeat_ticks + SPARE_TICKS,
+            Awaited::SecondTick if self.is_idle() => 2,
             _ => 1,
         };
         (self.next_ms + self.extra_ms() - now_ms).round() as u32

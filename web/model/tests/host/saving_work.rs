@@ -17,6 +17,7 @@ fn idle_cluster(seed: u64) -> (World, u64) {
     });
     let leader = world.put_and_wait();
     world.run_for(4_000 + seed * 7);
+    world.published.clear();
     (world, leader)
 }
 
@@ -28,6 +29,14 @@ impl World {
             self.run_for(every_ms);
         }
         std::mem::take(&mut self.work)
+    }
+
+    fn published_events(&self, node: u64, is_wanted: impl Fn(&What) -> bool) -> usize {
+        let points = self.published.iter().flat_map(|published| match published {
+            (from, _, TabMessage::Points(points)) if *from == node => &points[..],
+            _ => &[],
+        });
+        points.filter(|point| is_wanted(&point.what)).count()
     }
 
     /// Writes a key, and returns the index that all nodes know to be committed then.
@@ -46,7 +55,7 @@ fn steady_writes_take_one_flush_on_each_node_and_no_heartbeats() {
     world.write_steadily(400, 50);
     let work = world.write_steadily(100, 50);
     assert_eq!(work.flushes, 300);
-    assert!(work.heartbeats < 20 && work.timers <= 210, "{work:?}");
+    assert!(work.heartbeats < 20 && work.timers <= 110, "{work:?}");
 }
 
 #[test]
@@ -115,21 +124,46 @@ fn the_election_timeout_after_steady_writes_has_its_usual_length() {
 fn the_events_of_a_write_are_published_within_a_tick() {
     for seed in 0..20 {
         let (mut world, leader) = idle_cluster(seed);
-        world.published.clear();
         world.put_and_wait();
         // The slower follower may need this long to store the entry.
         world.run_for(15 + 50);
         for node in NODES {
-            let points = world
-                .published
-                .iter()
-                .flat_map(|published| match published {
-                    (from, _, TabMessage::Points(points)) if *from == node => &points[..],
-                    _ => &[],
-                });
-            let sent = points.filter(|point| matches!(point.what, What::Sent(_)));
+            let sent = world.published_events(node, |what| matches!(what, What::Sent(_)));
             let least = if node == leader { 3 } else { 1 };
-            assert!(sent.count() >= least, "seed {seed}, node {node}");
+            assert!(sent >= least, "seed {seed}, node {node}");
+        }
+    }
+}
+
+#[test]
+fn followers_publish_all_events_of_steady_writes_without_delay() {
+    for seed in 0..10 {
+        let (mut world, leader) = idle_cluster(seed);
+        for writes in 1..=100 {
+            world.write_steadily(1, 50);
+            for follower in NODES.into_iter().filter(|id| *id != leader) {
+                let is_append = |what: &What| matches!(what, What::Appended { .. });
+                let appends = world.published_events(follower, is_append);
+                assert!(appends + 1 >= writes, "seed {seed}: {appends} of {writes}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_follower_publishes_within_two_ticks_although_its_leader_is_silent() {
+    for seed in 0..20 {
+        let (mut world, leader) = idle_cluster(seed);
+        world.put_and_wait();
+        world.freeze(leader, 300);
+        world.run_for(100);
+        for follower in NODES.into_iter().filter(|id| *id != leader) {
+            let is_append = |what: &What| matches!(what, What::Appended { .. });
+            assert_eq!(
+                world.published_events(follower, is_append),
+                1,
+                "seed {seed}"
+            );
         }
     }
 }

@@ -19,6 +19,15 @@ use crate::{ApiError, Code, DiskFault, State};
 /// How long a write may take before the user is told, in milliseconds.
 const STUCK_AFTER_MS: f64 = 3_000.0;
 
+/// The recorded events that tabs don't have yet. A crash would lose them.
+#[derive(PartialEq)]
+pub(super) enum Unpublished {
+    None,
+    /// None has waited for half a tick.
+    New,
+    Old,
+}
+
 pub(super) struct Observer {
     recorder: Recorder,
     publisher: Publisher,
@@ -178,17 +187,26 @@ impl Host {
         }
     }
 
-    /// For an idle node that reads or writes. If it has recorded events, it reports with its next tick, as a busy one does.
-    /// Otherwise tabs would draw the first step of a write while the write needs the processor.
+    /// For an idle node that reads or writes. Events wait for a heartbeat or the timer, because tabs would otherwise draw the first
+    /// step of a write while the write needs the processor. If another write ends first, the events of both share a message.
     pub(super) fn publish_during_work(&mut self) {
+        if self.unpublished_events() == Unpublished::Old && self.writing.is_none() {
+            self.publish_recording_if_due();
+        }
         let audience = self.observer.publisher.due_during_work(self.now.ticking_ms);
-        if let Some(audience) = audience.filter(|_| !self.has_unpublished_events()) {
+        // A status must not overtake the events that have led to it.
+        if let Some(audience) = audience.filter(|_| self.unpublished_events() == Unpublished::None)
+        {
             self.publish_status(audience);
         }
     }
 
-    pub(super) fn has_unpublished_events(&self) -> bool {
-        self.observer.recorder.has_points()
+    pub(super) fn unpublished_events(&self) -> Unpublished {
+        match self.observer.recorder.waited_ms() {
+            None => Unpublished::None,
+            Some(ms) if ms < f64::from(self.tick_ms) / 2.0 => Unpublished::New,
+            Some(_) => Unpublished::Old,
+        }
     }
 
     fn publish_recording_if_due(&mut self) {

@@ -57,6 +57,8 @@ pub struct Recorder {
     /// The digest of the last preview.
     previewed: Option<u64>,
     points: Vec<Point>,
+    /// When the first of them was recorded.
+    oldest_ms: f64,
     /// The time of this turn on the host's clock, and the part of [`BURST`] that is used.
     now_ms: f64,
     used: f64,
@@ -421,8 +423,9 @@ impl Recorder {
         }
     }
 
-    pub fn has_points(&self) -> bool {
-        !self.points.is_empty()
+    /// How long the oldest point that wasn't taken had waited at the last turn, in milliseconds.
+    pub fn waited_ms(&self) -> Option<f64> {
+        (!self.points.is_empty()).then_some(self.now_ms - self.oldest_ms)
     }
 
     /// The points since the last call.
@@ -453,6 +456,9 @@ impl Recorder {
             (What::Sent(it), _) if it.to == CLIENT && it.agrees == Some(false) => HEARTBEAT_COST,
             _ => 1.0,
         };
+        if self.points.is_empty() {
+            self.oldest_ms = self.now_ms;
+        }
         self.points.push(point);
     }
 }

@@ -4,6 +4,7 @@ use fastrand::Rng;
 use tabraft::node::Input;
 use tabraft::node::ticker::{Awaited, Ticker};
 
+use super::observe::Unpublished;
 use super::{Action, Host, Now};
 use crate::recording::turn::Cause;
 
@@ -57,13 +58,13 @@ impl Host {
     }
 
     pub(super) fn set_timer(&mut self) {
-        // With lossy links, fewer heartbeats would mean more elections. And a crash loses the events that aren't published yet.
-        let may_wait =
-            self.link_faults.links.is_empty() && !self.is_paused && !self.has_unpublished_events();
-        let awaited = if may_wait {
-            Awaited::by(&self.node)
-        } else {
-            Awaited::Tick
+        // With lossy links, fewer heartbeats would mean more elections.
+        let may_wait = self.link_faults.links.is_empty() && !self.is_paused;
+        let awaited = match (Awaited::by(&self.node), self.unpublished_events()) {
+            (awaited, Unpublished::None) if may_wait => awaited,
+            // The leader's next entries or heartbeat usually come sooner, and the events are published then.
+            (Awaited::LeadersHeartbeat, Unpublished::New) if may_wait => Awaited::SecondTick,
+            _ => Awaited::Tick,
         };
         let now_ms = self.now.ticking_ms;
         let at_ms = now_ms + f64::from(self.ticker.plan(now_ms, awaited));
