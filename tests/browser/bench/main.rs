@@ -4,13 +4,14 @@
 //!
 //! - [`tabraft`], [`limit`], [`etcd`], [`databases`]: the same load for each of them
 //! - [`turns`]: runs the first three in turns; [`builds`]: does that with several builds of tabraft
-//! - [`failover`], [`faults`], [`pair`], [`archive`], [`idle`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`timeline`], [`windows`], [`work`], [`download`]: everything else
+//! - [`failover`], [`faults`], [`pair`], [`archive`], [`idle`], [`restart`], [`long`], [`hidden`], [`front`], [`frames`], [`timeline`], [`windows`], [`cpu`], [`work`], [`download`]: everything else
 //! - [`cell`], [`results`], [`summary`]: the figures; [`report`]: prints them
 //! - [`stage`]: opens browsers and tabs, and checks the benchmark against the cluster
 
 mod archive;
 mod builds;
 mod cell;
+mod cpu;
 mod databases;
 mod download;
 mod etcd;
@@ -113,6 +114,10 @@ impl Bench {
             "builds" => self.builds().await,
             "windows" => {
                 self.all.windows = windows::measure(&self.options, &self.progress).await?;
+                Ok(())
+            }
+            "cpu" => {
+                self.all.cpu = cpu::measure(&self.options, &self.progress).await?;
                 Ok(())
             }
             "long" => self.long().await,

@@ -5,6 +5,8 @@ use std::time::Duration;
 use anyhow::{Result, bail};
 use tabraft_browser_tests::runner::number_from;
 
+use crate::cpu::View;
+
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Options {
@@ -30,10 +32,13 @@ pub struct Options {
     /// `BENCH_TIMELINE_SECONDS`: how long *Keep writing* fills the timeline.
     #[serde(default)]
     pub timeline_seconds: u64,
+    /// `BENCH_VIEWS`: the views whose CPU time is measured.
+    #[serde(default)]
+    pub views: Vec<View>,
 }
 
 /// The names of the parts, with descriptions.
-pub const PARTS: [(&str, &str); 22] = [
+pub const PARTS: [(&str, &str); 23] = [
     (
         "limit",
         "the limit of this browser, tabraft and etcd, in turns",
@@ -74,6 +79,10 @@ pub const PARTS: [(&str, &str); 22] = [
         "windows",
         "nodes in tabs and in windows, and the cost of Keep writing",
     ),
+    (
+        "cpu",
+        "the CPU time of an ordinary experiment, in each view",
+    ),
     ("long", "a long run"),
     ("hidden", "all tabs hidden"),
     ("front", "the page in front, and a client without views"),
@@ -108,7 +117,13 @@ impl Options {
         if !(0.1..=60.0).contains(&seconds) {
             bail!("BENCH_SECONDS must be from 0.1 to 60");
         }
+        let views = match std::env::var("BENCH_VIEWS") {
+            Ok(names) => serde_json::from_value(names.split_whitespace().collect())?,
+            Err(_) if quick => vec![View::None, View::Timeline],
+            Err(_) => View::ALL.to_vec(),
+        };
         Ok(Self {
+            views,
             quick,
             only,
             run_ms: (seconds * 1_000.0) as u64,

@@ -106,6 +106,7 @@ pub fn publish(path: &Path) -> Result<()> {
         .iter_mut()
         .for_each(|round| round.baseline = None);
     all.windows.retain(|row| !row.is_baseline());
+    all.cpu.retain(|row| !row.is_of_other_release());
 
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
     if let Some(table) = headlines(&all) {
@@ -117,6 +118,10 @@ pub fn publish(path: &Path) -> Result<()> {
             "windows",
             &(crate::windows::table(&all.windows) + "\n"),
         )?;
+    }
+    if !all.cpu.is_empty() {
+        let table = crate::cpu::table(&all.cpu) + "\n";
+        put(&project.join("docs/speed.md"), "cpu", &table)?;
     }
     // The first table names the machine. Another one only does so if it is from another run.
     let tables = tables(&all);
@@ -211,6 +216,10 @@ pub fn markdown(all: &Results) -> String {
     if !all.windows.is_empty() {
         say("");
         say(&crate::windows::table(&all.windows));
+    }
+    if !all.cpu.is_empty() {
+        say("");
+        say(&crate::cpu::table(&all.cpu));
     }
     if let Some(long) = &all.long {
         say("");

@@ -17,7 +17,7 @@ use crate::stage::Check;
 use crate::timeline::Timeline;
 use crate::turns::Round;
 use crate::work::Work;
-use crate::{archive, builds, idle, pair, windows};
+use crate::{archive, builds, cpu, idle, pair, windows};
 
 /// What wasn't measured is `None` or missing.
 #[derive(Serialize, Deserialize)]
@@ -42,6 +42,8 @@ pub struct Results {
     pub idle: Vec<idle::Round>,
     #[serde(default)]
     pub windows: Vec<windows::Row>,
+    #[serde(default)]
+    pub cpu: Vec<cpu::Row>,
     pub restart: Option<Restart>,
     pub long: Option<Long>,
     pub hidden: Option<Hidden>,
@@ -73,6 +75,7 @@ impl Results {
             archive: vec![],
             idle: vec![],
             windows: vec![],
+            cpu: vec![],
             restart: None,
             long: None,
             hidden: None,

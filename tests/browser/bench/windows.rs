@@ -7,14 +7,12 @@ use serde::Serialize;
 use tabraft_browser_tests::browser::Purpose;
 use tabraft_browser_tests::case::dist;
 use tabraft_browser_tests::prelude::*;
-use tabraft_browser_tests::processes::processor_time;
 
 use crate::cell::median;
+use crate::cpu::cpu_ms_per_second;
 use crate::options::Options;
 use crate::report::Progress;
 use crate::stage::play_for;
-
-const SAMPLE: Duration = Duration::from_secs(5);
 
 /// Whether the first tab has done what it does by itself. A baseline that can't store itself on request does so unasked.
 const IS_SETTLED: &str = "!document.querySelector('meta[name=build]').content
@@ -70,7 +68,7 @@ impl Row {
 }
 
 #[derive(Clone, Copy, PartialEq)]
-enum Place {
+pub enum Place {
     Tabs,
     Windows,
 }
@@ -101,9 +99,14 @@ pub async fn measure(options: &Options, progress: &Progress) -> Result<Vec<Row>>
     Ok(rows)
 }
 
-async fn turn(case: &Case, build: &Path, nodes: usize, place: Place) -> Result<Turn> {
-    case.server.serve_build(build);
-    let mut tabs = vec![case.open_healthy(nodes, "").await?];
+/// Moves each node out of the first tab, and closes that tab. Returns the new tabs, and how long each move took.
+pub async fn spread(
+    case: &Case,
+    first: Tab,
+    nodes: usize,
+    place: Place,
+) -> Result<(Vec<Tab>, Vec<f64>)> {
+    let mut tabs = vec![first];
     tabs[0].until(IS_SETTLED).await?;
     let mut waits = vec![];
     for id in 1..=nodes {
@@ -126,6 +129,13 @@ async fn turn(case: &Case, build: &Path, nodes: usize, place: Place) -> Result<T
         tabs[id].shows_badge("healthy").await?;
     }
     tabs.remove(0).close().await?;
+    Ok((tabs, waits))
+}
+
+async fn turn(case: &Case, build: &Path, nodes: usize, place: Place) -> Result<Turn> {
+    case.server.serve_build(build);
+    let first = case.open_healthy(nodes, "").await?;
+    let (mut tabs, waits) = spread(case, first, nodes, place).await?;
     let front = &tabs[nodes - 1];
     let writing_ms = cost_ms(case, front, true).await?;
     let idle_ms = cost_ms(case, front, false).await?;
@@ -158,13 +168,7 @@ async fn cost_ms(case: &Case, front: &Tab, keeps_writing: bool) -> Result<f64> {
             "the('counter').dataset.claims.includes('{claim}')"
         ))
         .await?;
-    let pids = case.browser.pids().await?;
-    let before = processor_time(&pids);
-    tokio::time::sleep(SAMPLE).await;
-    Ok(1e3
-        * processor_time(&pids)
-            .saturating_sub(before)
-            .div_duration_f64(SAMPLE))
+    cpu_ms_per_second(case).await
 }
 
 /// The median failover time after the leader's window is closed.
