@@ -224,8 +224,10 @@ async fn open(case: &Case, build: &Path, view: View) -> Result<Tab> {
     case.server.serve_build(build);
     if view == View::None {
         case.server.behave(|path, bytes| {
-            let loader = bytes.filter(|_| path.ends_with("worker_loader.js"))?;
-            Some(file(path, [COUNT.as_bytes(), &loader].concat()))
+            let is_loader = path.ends_with("worker_loader.js");
+            let prelude = if is_loader { COUNT } else { "" };
+            let bytes = [prelude.as_bytes(), &bytes.unwrap_or_default()].concat();
+            Some(file(path, bytes))
         });
         return case.open_healthy(3, "&view=none").await;
     }
