@@ -3,6 +3,8 @@
 use model::DiskFault;
 use model::protocol::messages::{NodeCommand, TabMessage, WorkerCall};
 use model::recording::point::What;
+use model::worker::host::Event;
+use model::worker::host::publisher::Subscription;
 use tabraft::node::COMMIT_DELAY_MS;
 
 use crate::world::{Setup, Work, World};
@@ -166,4 +168,19 @@ fn a_follower_publishes_within_two_ticks_although_its_leader_is_silent() {
             );
         }
     }
+}
+
+#[test]
+fn a_leader_that_is_too_busy_to_record_reports_its_status_ten_times_a_second() {
+    let (mut world, leader) = idle_cluster(0);
+    world.write_steadily(400, 50);
+    let subscription = Subscription::Status { for_ms: 5_000.0 };
+    world.send_event(leader, Event::Subscription(subscription));
+    world.published.clear();
+    world.write_steadily(60, 50);
+    let statuses = world
+        .published
+        .iter()
+        .filter(|(node, _, message)| *node == leader && matches!(message, TabMessage::Status(..)));
+    assert!(statuses.count() >= 27);
 }

@@ -17,7 +17,7 @@ pub fn explanation(setting: &Setting, settings: &Settings, voters: usize) -> Str
             grouped(2 * settings.timeout_ms()),
             grouped(settings.tick_ms),
             idle_heartbeat_ms(settings)
-                .map(|ms| format!(" after a disturbance, and otherwise every {ms} ms, unless new entries take their place"))
+                .map(|ms| format!(". While the cluster runs smoothly, they go out only every {ms} ms, and new entries can replace them"))
                 .unwrap_or_default()
         ),
         "revive" if settings.revives(voters) => {

@@ -193,7 +193,10 @@ impl Host {
         if self.unpublished_events() == Unpublished::Old && self.writing.is_none() {
             self.publish_recording_if_due();
         }
-        let audience = self.observer.publisher.due_during_work(self.now.ticking_ms);
+        let audience = self
+            .observer
+            .publisher
+            .due_during_work(self.now.ticking_ms, self.node.is_leader());
         // A status must not overtake the events that have led to it.
         if let Some(audience) = audience.filter(|_| self.unpublished_events() == Unpublished::None)
         {

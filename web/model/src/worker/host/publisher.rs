@@ -13,8 +13,8 @@ use crate::recording::telemetry::{Heartbeat, Telemetry};
 
 /// Minimum time between two statuses for subscribers, in milliseconds.
 const SUBSCRIBED_EVERY_MS: f64 = 90.0;
-/// The same while writes follow each other. Tabs don't draw more often then.
-const DURING_WORK_EVERY_MS: f64 = 240.0;
+/// The same for a follower while writes follow each other. Tabs don't draw more often then.
+const BUSY_FOLLOWER_EVERY_MS: f64 = 240.0;
 /// Minimum time between two statuses for all tabs, in milliseconds.
 const EVERY_MS: f64 = 1_000.0;
 /// The same if the node was already idle at the last one.
@@ -107,9 +107,10 @@ impl Publisher {
         is_due.then_some(Audience::Subscribers)
     }
 
-    /// The same between the steps of reads and writes.
-    pub fn due_during_work(&mut self, now_ms: f64) -> Option<Audience> {
-        let has_waited = now_ms - self.sent_ms >= DURING_WORK_EVERY_MS;
+    /// The same between the steps of reads and writes. A leader reports as often as ever, or else tabs would show it behind
+    /// its followers.
+    pub fn due_during_work(&mut self, now_ms: f64, is_leader: bool) -> Option<Audience> {
+        let has_waited = is_leader || now_ms - self.sent_ms >= BUSY_FOLLOWER_EVERY_MS;
         self.due(now_ms, false)
             .filter(|audience| has_waited || *audience == Audience::All)
     }
