@@ -100,6 +100,8 @@ fn a_pause_and_a_shutdown_store_the_commit_index() {
 fn followers_with_slow_disks_keep_their_leader_during_steady_writes() {
     let (mut world, leader) = idle_cluster(0);
     let term = world.node(leader).term();
+    // A leader that still records its events wakes at each tick anyway.
+    world.write_steadily(400, 50);
     for follower in NODES.into_iter().filter(|id| *id != leader) {
         let fault = NodeCommand::Disk(DiskFault::delay(1_500.0));
         world.call(follower, WorkerCall::Command(fault));
