@@ -102,6 +102,7 @@ fn followers_with_slow_disks_keep_their_leader_during_steady_writes() {
     let term = world.node(leader).term();
     // A leader that still records its events wakes at each tick anyway.
     world.write_steadily(400, 50);
+    world.stop_discovery();
     for follower in NODES.into_iter().filter(|id| *id != leader) {
         let fault = NodeCommand::Disk(DiskFault::delay(1_500.0));
         world.call(follower, WorkerCall::Command(fault));

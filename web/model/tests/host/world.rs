@@ -220,6 +220,11 @@ impl World {
         self.workers[&id].host.node()
     }
 
+    /// The client keeps its leader, and no longer asks for statuses when answers are late. Those of tabs never do.
+    pub fn stop_discovery(&mut self) {
+        self.writer.set_members([]);
+    }
+
     /// The commit index that a node would find after a restart.
     pub fn stored_commit(&self, id: u64) -> u64 {
         let recovered = wal::replay(CLUSTER, id, &self.disks[&id].tables).unwrap();
