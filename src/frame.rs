@@ -39,6 +39,8 @@ pub enum Kind {
     Run = 5,
     /// What determines a simulated run: its seed, its settings, and what people did.
     Simulation = 6,
+    /// The steps and the timeline of one run of an experiment, which the browser keeps.
+    KeptRun = 7,
 }
 
 impl Kind {
@@ -51,6 +53,7 @@ impl Kind {
             Kind::Backup => 2,
             Kind::Run => 10,
             Kind::Simulation => 6,
+            Kind::KeptRun => 1,
         }
     }
 
@@ -69,7 +72,7 @@ impl Kind {
             // `node::capacity` keeps a node's data below this.
             Kind::Record | Kind::Snapshot | Kind::Backup => 1 << 30,
             // Many times what a page keeps.
-            Kind::Run | Kind::Simulation => 64 << 20,
+            Kind::Run | Kind::Simulation | Kind::KeptRun => 64 << 20,
             // A full window of appends in one envelope. Snapshots are sent in chunks.
             Kind::Envelope => (1 << 30) + (1 << 20),
         }

@@ -8,7 +8,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use model::archive::{Head, is_damaged, remains};
 use model::experiments::ledger::Ledger;
 use model::experiments::measure::row::Row;
-use model::experiments::repeat::Plan;
+use model::experiments::repeat::link::{Link, query_and_fragment};
 use model::outcome::is_give_up;
 use model::settings::address::Address;
 use serde_json::Value;
@@ -220,10 +220,10 @@ fn released_links_repeat_the_same_steps() {
     let links = json(&crate::workspace().join("tests/released/f72d7d9f/repeat_links.json"));
     for released in links.as_array().unwrap() {
         let link = released["link"].as_str().unwrap();
-        let plan = Plan::of_address(&Address::read(link)).unwrap().unwrap();
+        let opened = Link::of_address(&Address::read(link)).unwrap().unwrap();
         let lines = released["steps"].as_array().unwrap();
-        assert_eq!(plan.steps.len(), lines.len() - 1);
-        assert_eq!(plan.link().as_deref(), Ok(link));
+        assert_eq!(opened.plan(0).steps.len(), lines.len() - 1);
+        assert_eq!(query_and_fragment(&opened.write().unwrap()), link);
     }
 }
 

@@ -20,6 +20,9 @@ macro_rules! label {
     (do_it_for_me) => {
         "Do it for me"
     };
+    (edit_and_run) => {
+        "Edit and run again"
+    };
     (etcd) => {
         "Use etcd"
     };

@@ -9,6 +9,8 @@ use pulldown_cmark::{Event, Tag, TagEnd, html};
 
 use super::chapter::{Chapter, text_until};
 
+/// From this width on, a drawing's text would be too small to read on a phone.
+const WIDE: u32 = 900;
 /// How the Markdown writes the address of the page.
 const PAGE: &str = "http://127.0.0.1:8080/";
 /// The files of `www` that the manual links to and every build has.
@@ -101,7 +103,8 @@ impl Renderer<'_> {
     /// Copies a picture, and returns its HTML. That has its size, so the text doesn't move when it loads.
     fn picture(&self, link: &str, description: &str) -> Result<String> {
         let (name, bytes) = self.copy_picture(link)?;
-        let size = picture_size(&bytes).map_or(String::new(), |(width, height)| {
+        let dimensions = picture_size(&bytes);
+        let size = dimensions.map_or(String::new(), |(width, height)| {
             format!(" width=\"{width}\" height=\"{height}\"")
         });
         let description = escape(description);
@@ -114,7 +117,10 @@ impl Renderer<'_> {
                 "<picture><source media=\"(prefers-reduced-motion: reduce)\" srcset=\"{still}\" />{html}</picture>"
             );
         }
-        Ok(format!("<a href=\"{name}\">{html}</a>"))
+        // A wide drawing with text isn't shrunk to a phone's width. Its link takes the focus, so a keyboard can scroll it.
+        let is_wide = link.ends_with(".svg") && dimensions.is_some_and(|(width, _)| width >= WIDE);
+        let class = if is_wide { " class=\"drawing\"" } else { "" };
+        Ok(format!("<a href=\"{name}\"{class}>{html}</a>"))
     }
 
     /// Copies a picture into the manual. Returns its URL there, escaped for HTML, and its content.

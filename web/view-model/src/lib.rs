@@ -4,7 +4,7 @@
 //! - [`history`] is what the page has seen, and [`run`] saves that as a file. [`run::trace`] makes
 //!   a run from the lines of another Raft. [`replay`] turns an election or a write into scenes.
 //! - [`navigation`] is the state machine that decides what is open, and when a replay starts.
-//! - [`results`] is the state machine of the list *What happened*, and [`repeat`] makes a link from its rows.
+//! - [`results`] is the state machine of the list *What happened*, and [`repeat`] changes and compares experiments.
 //! - [`schedule`] says when updates are drawn.
 //! - [`text`] has what all panels use to write and read words and numbers, and
 //!   [`term_colours`] their colours for terms.

@@ -12,6 +12,7 @@ pub fn lines(kept: &Kept) -> Vec<String> {
     let mut lines = clusters(&kept.databases);
     let is_progress = |key: &String| local::is_progress(key);
     let is_row = |key: &String| local::is_row(key);
+    let is_run = |key: &String| local::is_kept_run(key);
     for (is_there, line) in [
         (
             kept.stored.iter().any(is_progress),
@@ -19,9 +20,13 @@ pub fn lines(kept: &Kept) -> Vec<String> {
         ),
         (kept.stored.iter().any(is_row), "Your measurements."),
         (
+            kept.stored.iter().any(is_run),
+            "The runs of your experiments.",
+        ),
+        (
             kept.stored
                 .iter()
-                .any(|key| !is_progress(key) && !is_row(key)),
+                .any(|key| !is_progress(key) && !is_row(key) && !is_run(key)),
             "Your settings.",
         ),
         (!kept.caches.is_empty(), "The offline copy of the page."),

@@ -215,10 +215,11 @@ pub async fn from_a_failover_to_its_rows(case: &Case) -> Result<()> {
     tab.choose("measure-fault", "pause").await?;
     tab.set("measure-link-loss-pct", "5 %").await?;
     tab.until("(await tabraft.settings()).linkLossPct").await?;
+    tab.press("results-share").await?;
     tab.press("measure-link").await?;
-    tab.until("the('measure-told').querySelector('a')").await?;
+    tab.until("the('results-told').querySelector('a')").await?;
     let link: String = tab
-        .query("return document.querySelector('[data-testid=measure-told] a').href")
+        .query("return document.querySelector('[data-testid=results-told] a').href")
         .await?;
     tab.go_to(&link).await?;
     tab.until("the('measure-fault')?.value === 'pause' && the('measure-link-loss-pct').value === '5' && the('rows').tBodies[0].rows.length === 3").await

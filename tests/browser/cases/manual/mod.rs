@@ -16,6 +16,7 @@ pub const CASES: &[Entry] = &[
     entry!(BOTH, offline::manual_without_server),
     entry!(NONE of CHROMIUM, animation::animation).alone(),
     entry!(NONE of CHROMIUM, pictures::pictures_of_the_tour).alone(),
+    entry!(NONE of CHROMIUM, pictures::pictures_of_an_experiment).alone(),
     entry!(NONE of CHROMIUM, pictures::pictures_of_the_timeline).alone(),
     entry!(NONE of CHROMIUM, pictures::pictures_with_marks).alone(),
 ];

@@ -1,7 +1,7 @@
 //! Makes the manual's pictures of the main page. Those of a feature are made beside its cases.
 
 use crate::windows::{counts_on, open_all};
-use crate::{runs::repeated, views::timeline};
+use crate::{runs::compared, runs::repeated, views::timeline};
 use base64::prelude::*;
 use tabraft_browser_tests::case::workspace;
 use tabraft_browser_tests::prelude::*;
@@ -176,7 +176,31 @@ pub async fn pictures_of_the_tour(case: &Case) -> Result<()> {
     tab.screenshot(&path("failover")).await
 }
 
-/// The picture that *Save picture* makes of the README's experiment.
+/// A crash and a restart in the list, in the timeline, in the menu *Share* and in the card.
+pub async fn pictures_of_an_experiment(case: &Case) -> Result<()> {
+    let tab = case.open_at(&case.server.page("?succession=off")).await?;
+    tab.on_screen(Screen::new(1280, 800, false)).await?;
+    let leader = tab.healthy(3).await?;
+    for button in ["show-timeline", "timeline-write"] {
+        tab.press(button).await?;
+    }
+    for action in ["crash", "start"] {
+        timeline::writes_go_on(&tab, 180).await?;
+        timeline::choose_in_menu(&tab, leader, action).await?;
+    }
+    timeline::writes_go_on(&tab, 180).await?;
+    save_marked(&tab, "downtime", ".lab > .timeline", &[]).await?;
+    tab.press("timeline-mark-1").await?;
+    save_marked(&tab, "list", ".result-list", &[]).await?;
+    tab.press("results-share").await?;
+    save_marked(&tab, "share", ".share-menu", &[]).await?;
+    repeated::begin(&tab, "results-link-edit").await?;
+    tab.press("step-1").await?;
+    tab.until("the('plan-kind')").await?;
+    save_marked(&tab, "experiment", ".repeat", &[]).await
+}
+
+/// The picture that *Save picture* makes of the README's pair of runs, and the page that shows them.
 pub async fn pictures_of_the_timeline(case: &Case) -> Result<()> {
     let readme = std::fs::read_to_string(path("timeline").with_file_name("../../README.md"))?;
     let link = readme
@@ -186,7 +210,9 @@ pub async fn pictures_of_the_timeline(case: &Case) -> Result<()> {
         .open_at(&case.server.page(link.context("the README has no link")?))
         .await?;
     tab.on_screen(Screen::new(1280, 800, false)).await?;
-    repeated::run(&tab, "Finished").await?;
+    repeated::begin(&tab, "repeat-run").await?;
+    compared::shows_comparison(&tab, 2).await?;
+    tab.screenshot(&path("compare")).await?;
     timeline::save(&tab, "timeline-svg").await?;
     let svg: String = tab.query("return harness.file.text()").await?;
     Ok(std::fs::write(path("timeline").with_extension("svg"), svg)?)

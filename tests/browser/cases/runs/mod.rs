@@ -1,5 +1,6 @@
 //! Saved runs, simulated ones, and those of other programs.
 
+pub mod compared;
 pub mod copies;
 pub mod linked_files;
 pub mod other_rafts;
@@ -37,6 +38,10 @@ pub const CASES: &[Entry] = &[
     entry!(CHROMIUM of BOTH, sharing::saved_run),
     entry!(CHROMIUM, sharing::link_for_others),
     entry!(CHROMIUM of BOTH, repeated::a_link_repeats_an_experiment),
+    entry!(CHROMIUM of BOTH, compared::an_outage_is_compared_with_its_cure),
+    entry!(NONE of CHROMIUM, compared::repeated_runs_get_a_verdict),
+    entry!(CHROMIUM, compared::the_keyboard_changes_an_experiment),
+    entry!(NONE of CHROMIUM, compared::runs_have_bounded_space),
     entry!(CHROMIUM, repeated::a_link_with_anything_else_is_refused),
     entry!(CHROMIUM, repeated::a_reload_keeps_the_links_cluster),
     entry!(NONE of BOTH, repeated::a_run_stops_and_runs_again),

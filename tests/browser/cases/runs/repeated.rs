@@ -7,21 +7,33 @@ use tabraft_browser_tests::storage;
 use crate::views::results::{has_row, rows};
 
 /// Longer than any link in these tests takes, with its waits for a leader.
-const RUN: Duration = Duration::from_secs(120);
+pub const RUN: Duration = Duration::from_secs(120);
 
-async fn open_plan(case: &Case, plan: &str) -> Result<Tab> {
+pub async fn open_plan(case: &Case, plan: &str) -> Result<Tab> {
     case.open_at(&case.server.page(&format!("?begin#repeat=1/{plan}&end")))
         .await
 }
 
+/// Presses a button that begins a run, and waits for the run's own page.
+pub async fn begin(tab: &Tab, button: &str) -> Result<()> {
+    tab.execute("window.isOldPage = true").await?;
+    tab.press(button).await?;
+    eventually("the run's page", SOON, async || {
+        let is_new =
+            "return !window.isOldPage && !!document.querySelector('[data-testid=repeat-run]')";
+        ensure!(tab.query::<bool>(is_new).await?, "it is the old one");
+        Ok(())
+    })
+    .await
+}
+
 /// Presses the card's button, and returns what the card says when the run has ended.
 pub async fn run(tab: &Tab, outcome: &str) -> Result<String> {
-    tab.press("repeat-run").await?;
-    tab.claims("repeat-progress", "Running").await?;
+    begin(tab, "repeat-run").await?;
     ends(tab, outcome).await
 }
 
-async fn ends(tab: &Tab, outcome: &str) -> Result<String> {
+pub async fn ends(tab: &Tab, outcome: &str) -> Result<String> {
     let look = "return document.querySelector('[data-testid=repeat-progress]').dataset.claims";
     let progress = eventually("the run to end", RUN, async || {
         let progress: String = tab.query(look).await?;
@@ -50,7 +62,7 @@ async fn pictures(tab: &Tab, name: &str) -> Result<()> {
     Ok(())
 }
 
-async fn name(tab: &Tab) -> Result<Value> {
+pub async fn name(tab: &Tab) -> Result<Value> {
     Ok(tab.call("settings", json!([])).await?["cluster"].clone())
 }
 
@@ -100,10 +112,7 @@ pub async fn a_link_repeats_an_experiment(case: &Case) -> Result<()> {
     let browser = Browser::start(case.kind(), &folder).await?;
     let other = Tab::open(&browser, link).await?;
     other
-        .says_all(
-            "repeat-steps",
-            &["Crash the leader", "Restart the node of step 2"],
-        )
+        .says_all("repeat-steps", &["Crash leader L", "Restart leader L"])
         .await?;
     other.healthy(3).await?;
     other.says_exactly("repeat-run", "Run it").await?;
@@ -126,7 +135,7 @@ pub async fn a_link_repeats_an_experiment(case: &Case) -> Result<()> {
     );
     ensure!(rows(&other).await?.is_empty(), "a step has run by itself");
     for tab in [&other, &own] {
-        tab.press("repeat-run").await?;
+        begin(tab, "repeat-run").await?;
     }
     for tab in [&other, &own] {
         ends(tab, "Finished").await?;
@@ -152,39 +161,34 @@ pub async fn a_link_repeats_an_experiment(case: &Case) -> Result<()> {
     Ok(())
 }
 
-/// A run can be stopped, and run again with a changed setting. A step that no node fits ends it.
+/// A run can be stopped. A setting that the visitor changes meanwhile holds in the next run. A step that no node fits ends it.
 pub async fn a_run_stops_and_runs_again(case: &Case) -> Result<()> {
     let plan = "nodes=3,writes=20,seconds=600/0:cut:follower-rest/0:set:tick_ms=70/500:heal";
     let tab = open_plan(case, plan).await?;
-    let first = name(&tab).await?;
-    tab.press("repeat-run").await?;
+    begin(&tab, "repeat-run").await?;
     tab.claims("repeat-progress", "Running(2)").await?;
+    let first = name(&tab).await?;
     tab.until("the('close-timeline').offsetHeight").await?;
+    let said = tab.says("repeat-progress", "Follower X is node").await?;
+    let follower = said.chars().nth_back(1).context("there is no node")?;
+    tab.until(&format!("the('map-name-{follower}').textContent === 'X'"))
+        .await?;
     pictures(&tab, "repeat-running").await?;
+    tab.call("configure", json!([{ "preVote": "off" }])).await?;
+    tab.says("step-start", "without pre-vote").await?;
     tab.press("repeat-run").await?;
     ends(&tab, "Stopped").await?;
-    tab.press("repeat-settings").await?;
-    tab.call("configure", json!([{ "tickMs": 90 }])).await?;
-    tab.says("repeat-fixed", "900 ms").await?;
-    tab.press("repeat-run").await?;
+    tab.says("run-total-A", "doesn't count").await?;
+    begin(&tab, "repeat-run").await?;
     tab.claims("repeat-progress", "Running(2)").await?;
-    eventually("both runs in the list", SOON, async || {
-        let cuts = rows(&tab)
-            .await?
-            .iter()
-            .filter(|row| row.kind == "links")
-            .count();
-        ensure!(cuts == 2, "{cuts} cuts");
-        Ok(())
-    })
-    .await?;
-    ensure!(tab.call("settings", json!([])).await?["tickMs"] == json!(90));
+    ensure!(tab.settings().await?["preVote"] == json!("off"));
 
     // Only the fragment differs, so the browser doesn't load the page by itself.
     let plan = "nodes=1,seconds=1/0:crash:leader/0:crash:leader";
     tab.execute(&format!("location.hash = 'repeat=1/{plan}&end'"))
         .await?;
-    tab.says("repeat-steps", "one real node").await?;
+    tab.says("repeat-steps", "1 node,").await?;
+    tab.says("step-problem-2", "There is no leader").await?;
     let said = run(&tab, "Failed").await?;
     ensure!(
         said.contains("step 2") && said.contains("no leader"),
@@ -199,17 +203,29 @@ pub async fn a_run_stops_and_runs_again(case: &Case) -> Result<()> {
     Ok(())
 }
 
-/// A reload keeps the cluster and its keys, and still tells the visitor's settings from those that a step has changed.
+/// A reload keeps the cluster, the changed steps and the runs. A cluster in which the visitor has written outlives the next run.
 pub async fn a_reload_keeps_the_links_cluster(case: &Case) -> Result<()> {
     let tab = open_plan(case, "nodes=1,seconds=1/0:set:tick_ms=70").await?;
-    let first = name(&tab).await?;
+    let written = name(&tab).await?;
     tab.put("city", "Oslo").await?;
     run(&tab, "Finished").await?;
-    tab.call("configure", json!([{ "preVote": "off" }])).await?;
-    let chosen = tab.says("repeat-fixed", "without pre-vote").await?;
+    let first = name(&tab).await?;
+    let written = written.as_str().context("there is no name")?;
+    tab.says("repeat-left", written).await?;
+    tab.put("city", "Bergen").await?;
+    tab.press("step-delete-1").await?;
+    tab.until("location.hash === '#repeat=1/nodes=1,seconds=1&end'")
+        .await?;
     tab.reload().await?;
-    tab.ensure_value("city", "Oslo").await?;
-    tab.says_exactly("repeat-fixed", &chosen).await?;
+    tab.ensure_value("city", "Bergen").await?;
+    tab.says("run-name-A", "the first run").await?;
+    tab.press("repeat-undo").await?;
+    tab.says("step-1", "700 ms").await?;
+    let other = case
+        .open_at(&case.server.page(&format!("?cluster={written}")))
+        .await?;
+    other.ensure_value("city", "Oslo").await?;
+    other.close().await?;
 
     // New nodes make the page reload, too.
     for button in ["clusters", "restart-cluster", "confirm-cluster"] {
@@ -249,23 +265,25 @@ pub async fn a_link_with_anything_else_is_refused(case: &Case) -> Result<()> {
     Ok(())
 }
 
-/// Opens a link, and lets a random node lead before it runs. Returns that node.
-async fn run_with_any_leader(case: &Case, nodes: usize, plan: &str) -> Result<(Tab, u64)> {
-    let tab = open_plan(case, &format!("nodes={nodes},writes=20,{plan}")).await?;
-    tab.healthy(nodes).await?;
-    let leader: u64 = tab
-        .eval("return 1 + Math.floor(Math.random() * args)", json!(nodes))
-        .await?;
-    tab.call("transferLeader", json!([leader])).await?;
-    ensure!(tab.healthy(nodes).await? == leader);
-    println!("node {leader} of {nodes} leads");
-    run(&tab, "Finished").await?;
-    Ok((tab, leader))
+/// Runs a plan after a first step that lets another node lead than a new cluster's first leader. Returns that node.
+async fn run_with_any_leader(
+    case: &Case,
+    nodes: usize,
+    seconds: u32,
+    steps: &str,
+) -> Result<(Tab, u64)> {
+    let plan = format!("nodes={nodes},writes=20,seconds={seconds}/0:lead:follower/{steps}");
+    let tab = open_plan(case, &plan).await?;
+    let said = run(&tab, "Finished").await?;
+    let (_, rest) = said
+        .split_once("Follower X is node ")
+        .context(said.clone())?;
+    Ok((tab, rest[..1].parse()?))
 }
 
 pub async fn five_nodes_lose_two_leaders(case: &Case) -> Result<()> {
-    let plan = "seconds=4/0.5:crash:leader/1.5:crash:leader/2.5:restart:step1,step2";
-    let (tab, leader) = run_with_any_leader(case, 5, plan).await?;
+    let plan = "1:crash:leader/2:crash:leader/3:restart:step2,step3";
+    let (tab, leader) = run_with_any_leader(case, 5, 5, plan).await?;
     has_row(
         &tab,
         &format!("nodes: [{leader}], how: Ended(Crashed), leader: Some({leader})"),
@@ -281,16 +299,16 @@ pub async fn five_nodes_lose_two_leaders(case: &Case) -> Result<()> {
 }
 
 pub async fn a_partition_deposes_the_leader(case: &Case) -> Result<()> {
-    let plan = "seconds=5/0.5:cut:leader,follower-rest/4:heal";
-    let (tab, leader) = run_with_any_leader(case, 5, plan).await?;
+    let plan = "1:cut:leader,follower-rest/5:heal";
+    let (tab, leader) = run_with_any_leader(case, 5, 6, plan).await?;
     has_row(&tab, &format!("LostLeader {{ leader: {leader},")).await?;
     ensure!(tab.healthy(5).await? != leader, "{:#?}", rows(&tab).await?);
     tab.agreement(5).await.map(drop)
 }
 
 pub async fn a_slow_disk_is_repaired(case: &Case) -> Result<()> {
-    let plan = "seconds=3/0.5:disk:leader:delay_ms=300/1.5:lead:follower/2.5:disk:step1";
-    let (tab, leader) = run_with_any_leader(case, 3, plan).await?;
+    let plan = "1:disk:leader:delay_ms=300/2:lead:follower/3:disk:step2";
+    let (tab, leader) = run_with_any_leader(case, 3, 4, plan).await?;
     for delay_ms in [300, 0] {
         has_row(
             &tab,
@@ -302,23 +320,18 @@ pub async fn a_slow_disk_is_repaired(case: &Case) -> Result<()> {
     Ok(())
 }
 
-/// The second run needs a new cluster, because the first has changed the members.
+/// The second run begins with the plan's members, although the first has changed them.
 pub async fn members_change_twice(case: &Case) -> Result<()> {
-    let plan = "seconds=3/0.5:add/1:promote:step1/1.5:add/2:remove:leader";
-    let (tab, leader) = run_with_any_leader(case, 3, plan).await?;
+    let plan = "1:add/1.5:promote:step2/2:add/2.5:remove:leader";
+    let (tab, leader) = run_with_any_leader(case, 3, 4, plan).await?;
     let members = "const { nodes, leader } = await tabraft.status();
         const { voters, learners } = nodes.find((node) => node.id === leader);
         return [voters.toSorted(), learners]";
     let voters = Vec::from_iter((1..=4).filter(|id| *id != leader));
     ensure!(tab.query::<Value>(members).await? == json!([voters, [5]]));
     let first = name(&tab).await?;
-    tab.press("repeat-run").await?;
-    eventually("a new cluster", RUN, async || {
-        ensure!(name(&tab).await? != first, "it is the old one");
-        Ok(())
-    })
-    .await?;
-    ends(&tab, "Finished").await?;
+    run(&tab, "Finished").await?;
+    ensure!(name(&tab).await? != first, "it is the old cluster");
     ensure!(tab.query::<Value>(members).await?[1] == json!([5]));
     Ok(())
 }

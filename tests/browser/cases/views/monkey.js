@@ -30,6 +30,9 @@
     "a[href^='?story='], .learn a, [data-testid=next-experiment]",
     // The monkey stays with one cluster.
     ".clusters a",
+    byIds("results-link-edit", "copy-steps-edit"),
+    // These open windows that are visible side by side, and the monkey looks at one tab at a time.
+    "[data-testid$=side-by-side]",
   ].join(",");
 
   /** Other sites and files, such as the manual, have no cluster. @param {HTMLAnchorElement | null} link */

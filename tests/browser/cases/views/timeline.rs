@@ -29,20 +29,20 @@ const PROBLEMS: &str = "
     }
     return problems";
 
-async fn switch_pre_vote(tab: &Tab) -> Result<()> {
+pub async fn switch_pre_vote(tab: &Tab) -> Result<()> {
     for button in ["open-settings", "settings-pre-vote", "close-settings"] {
         tab.press(button).await?;
     }
     Ok(())
 }
 
-async fn choose_in_menu(tab: &Tab, node: u64, item: &str) -> Result<()> {
+pub async fn choose_in_menu(tab: &Tab, node: u64, item: &str) -> Result<()> {
     tab.press(&format!("map-open-{node}")).await?;
     tab.press(&format!("map-menu/{item}-{node}")).await
 }
 
 /// Waits until the timeline shows this many more writes, at 20 per second.
-async fn writes_go_on(tab: &Tab, more: u64) -> Result<()> {
+pub async fn writes_go_on(tab: &Tab, more: u64) -> Result<()> {
     let count =
         "parseInt(document.querySelector('.timeline .plot > svg')?.ariaLabel.replace(',', ''))";
     tab.until(count).await?;

@@ -7,6 +7,7 @@
 //!
 //! The core's tests replay the corpus with the same functions.
 
+use model::experiments::repeat::link::{Link, query_and_fragment, run_name};
 use model::experiments::repeat::{self, Node as Role, Plan};
 use model::settings::{self, Settings};
 use tabraft::check::edn;
@@ -214,13 +215,24 @@ pub fn parameters(data: &[u8]) {
 
 /// The steps of a link that repeats an experiment.
 pub fn repeat(data: &[u8]) {
-    let open = |link: &str| Plan::of_address(&settings::address::Address::read(link));
-    let link = format!("#repeat={}", String::from_utf8_lossy(data));
-    let plan = match open(&link).expect("the link has a plan") {
-        Ok(plan) => plan,
+    let open = |link: &str| Link::of_address(&settings::address::Address::read(link));
+    let url = format!("#repeat={}", String::from_utf8_lossy(data));
+    let link = match open(&url).expect("the link has a plan") {
+        Ok(link) => link,
         // The message has no room for a text of the sender's.
         Err(why) => return assert!(why.chars().count() < 250, "{why}"),
     };
+    link.plans().into_iter().for_each(check_plan);
+    if let Link::Pair(pair) = &link {
+        assert!(pair.iter().all(|run| run.name == run_name(&run.name)));
+    }
+    // Written out in full, a link can be too long.
+    if let Ok(text) = link.write() {
+        assert_eq!(open(&query_and_fragment(&text)), Some(Ok(link)));
+    }
+}
+
+fn check_plan(plan: &Plan) {
     assert_eq!(plan.settings.cluster, Settings::default().cluster);
     assert!(plan.steps.len() <= repeat::STEPS_MAX && plan.duration_ms <= repeat::DURATION_MAX_MS);
     assert!(plan.steps.is_sorted_by_key(|step| step.at_ms));
@@ -231,10 +243,6 @@ pub fn repeat(data: &[u8]) {
                 assert!(step < position && place < plan.steps[step].action.places());
             }
         }
-    }
-    // Written out in full, a plan can be too long.
-    if let Ok(link) = plan.link() {
-        assert_eq!(open(&link), Some(Ok(plan)));
     }
 }
 

@@ -65,6 +65,13 @@ pub struct Step {
     pub swap: Option<(Option<u64>, u64)>,
 }
 
+/// How many acknowledged writes were checked, and how many of them were lost. Kept runs store it.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Checked {
+    pub writes: u64,
+    pub lost: u64,
+}
+
 impl Ledger {
     pub fn key(&self) -> String {
         key_name(self.skipped_keys + 1)
@@ -200,8 +207,7 @@ impl Ledger {
         if *step != self.step() {
             return;
         }
-        let parse = |bytes| str::from_utf8(bytes).ok()?.parse::<u64>().ok();
-        match (self.base, value.map_or(self.base, parse)) {
+        match (self.base, self.number_in(value)) {
             (None, _) if value.is_none() => self.base = Some(self.count),
             // This includes a write whose answer never came.
             (Some(_), Some(found)) if found == self.count + 1 => {
@@ -216,6 +222,20 @@ impl Ledger {
             }
             _ => self.leave_key(&step.key),
         }
+    }
+
+    /// The count that a value of the key stands for. `None` if somebody else has written it.
+    fn number_in(&self, value: Option<&[u8]>) -> Option<u64> {
+        value.map_or(self.base, |bytes| str::from_utf8(bytes).ok()?.parse().ok())
+    }
+
+    /// Checks all acknowledged writes against a later linearizable read of the key. `None` if that proves nothing.
+    pub fn check(&self, value: Option<&[u8]>) -> Option<Checked> {
+        Some(Checked {
+            writes: self.saved.saturating_sub(self.unchecked()),
+            lost: self.lost + self.count.saturating_sub(self.number_in(value)?),
+        })
+        .filter(|checked| checked.writes > 0)
     }
 
     fn note_loss(&mut self) {
@@ -348,5 +368,20 @@ mod tests {
         );
         ledger.tick("B", 5_600.0);
         assert!(ledger.step_for("B").is_some() && !ledger.is_waiting);
+    }
+
+    #[test]
+    fn a_last_read_finds_lost_writes() {
+        let ledger = Ledger {
+            saved: 7,
+            count: 7,
+            base: Some(0),
+            ..Ledger::default()
+        };
+        let lost = |value: Option<&str>| Some(ledger.check(value.map(str::as_bytes))?.lost);
+        // The write of 8 got no answer.
+        let values = [Some("8"), Some("7"), Some("5"), None, Some("mine")];
+        assert_eq!(values.map(lost), [Some(0), Some(0), Some(2), Some(7), None]);
+        assert_eq!(Ledger::default().check(None), None);
     }
 }

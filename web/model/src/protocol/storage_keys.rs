@@ -25,6 +25,7 @@ pub fn experiment(cluster: &str) -> String {
 pub mod local {
     use super::of_cluster;
     use crate::experiments::measure::row::RowId;
+    use crate::experiments::repeat::visit::RunId;
 
     /// When the page last asked the browser to keep its data.
     pub const ASKED_TO_KEEP: &str = "tabraft.asked-to-keep";
@@ -33,6 +34,7 @@ pub mod local {
     pub const VISITED: &str = "tabraft.course.visited";
     const PASSED: &str = "tabraft.course.passed.";
     const ROW: &str = "tabraft.measurement/";
+    const KEPT_RUN: &str = "tabraft.run/";
     const FINISHED: &str = "tabraft.finished.";
     const PUZZLE: &str = "tabraft.puzzle.";
     const STORY: &str = "tabraft.story.";
@@ -67,6 +69,14 @@ pub mod local {
 
     pub fn is_row(key: &str) -> bool {
         key.starts_with(ROW)
+    }
+
+    pub fn kept_run(id: RunId) -> String {
+        format!("{KEPT_RUN}{id}")
+    }
+
+    pub fn is_kept_run(key: &str) -> bool {
+        key.starts_with(KEPT_RUN)
     }
 
     /// Is set once the visitor has gone on from this lesson of the course, even without finishing it.
@@ -110,9 +120,9 @@ pub mod session {
 
     /// Whether the diagram of messages is open.
     pub const MESSAGES: &str = "tabraft.messages";
-    /// The settings with which the visitor wants to run a link's experiment again, in a new cluster.
+    /// The runs of an experiment that the next page of this tab begins at once.
     pub const RUN_AGAIN: &str = "tabraft.run-again";
-    /// The cluster that this tab has created for a link's experiment.
+    /// This tab's visit of an experiment.
     pub const REPEATED: &str = "tabraft.repeated";
 
     /// The writes that had no answer when the page ended.

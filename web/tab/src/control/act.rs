@@ -1,5 +1,6 @@
 //! Carries out each [`ClusterAction`], whoever has asked for it, and tells all tabs what was done.
 
+use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 use futures_util::future::{LocalBoxFuture, join_all};
@@ -123,6 +124,16 @@ impl Control {
             has_load: kinds().any(Kind::is_load),
             ..Situation::new(&self.status(), faults, &layers.own())
         }
+    }
+
+    /// How many tabs run members now.
+    pub fn tabs_with_members(&self) -> usize {
+        let state = self.peers.state();
+        let tabs = state
+            .members()
+            .into_iter()
+            .filter_map(|id| state.tab_of(id));
+        BTreeSet::from_iter(tabs).len()
     }
 
     /// Adds an entry to the list of what was done, in all tabs.

@@ -20,7 +20,7 @@ use model::label;
 
 use browser::clock::wall_ms;
 use model::api::notice::Cause;
-use model::experiments::ledger::{Ledger, Step, TICK_MS};
+use model::experiments::ledger::{Checked, Ledger, Step, TICK_MS};
 use model::experiments::write_rate::WriteRate;
 use model::protocol::messages::TabMessage;
 use model::protocol::names::TabId;
@@ -110,6 +110,18 @@ impl Counter {
         self.change(&|ledger| ledger.switch(rate)).await?;
         spawn_local(self.tick());
         Ok(())
+    }
+
+    /// Reads the counter, and checks the writes that were acknowledged before. `None` if the cluster doesn't answer.
+    pub(crate) async fn check(&self) -> Option<Checked> {
+        let (ledger, store) = (self.ledger(), NodeStore(self.peers));
+        let value = store.get(&ledger.key(), CallOptions::default()).await;
+        let found_before = Checked {
+            writes: ledger.saved,
+            lost: ledger.lost,
+        };
+        let checked = value.ok().and_then(|value| ledger.check(value.as_deref()));
+        checked.or((ledger.lost > 0).then_some(found_before))
     }
 
     /// The tab that writes the counter also makes the faster writes, so they go on when another tab takes over.

@@ -22,8 +22,9 @@ use self::checked_store::CheckedStore;
 use self::checker::Checker;
 use self::store::{Pair, Store, Watch};
 use crate::keeping;
+use crate::page::lesson_cluster;
 use crate::state::PageState;
-use model::experiments::load::test_keys::check_unreserved;
+use model::experiments::load::test_keys::{RESERVED, check_unreserved};
 use model::{ApiError, CallOptions, Code, Update, Written};
 
 /// The most bytes that a scan without a limit returns. Sending all data of a large cluster would block its leader and this tab
@@ -84,6 +85,9 @@ impl Data {
         let store = self.store().await?;
         // Even a write that times out may be stored.
         keeping::ask_for_key(self.page, key);
+        if !key.starts_with(RESERVED) {
+            lesson_cluster::keep(&self.page.name);
+        }
         if let Some(first) = self.before_write.get().and_then(|hook| hook(key)) {
             first.await?;
         }

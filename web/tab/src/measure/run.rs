@@ -1,7 +1,6 @@
 //! One measurement: it prepares each trial, and reads its writes back.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use futures_channel::oneshot;
@@ -457,14 +456,7 @@ impl<'a> Run<'a> {
     fn add_row(&self, failure: Failure, conditions: Conditions, by_hand: bool) -> usize {
         let (status, place) = (self.control.status(), self.rows.borrow().len());
         let mut row = Row::new((self.guard.id.0, place), failure, conditions);
-        let state = self.control.peers.state();
-        row.tabs = BTreeSet::from_iter(
-            state
-                .members()
-                .into_iter()
-                .filter_map(|id| state.tab_of(id)),
-        )
-        .len();
+        row.tabs = self.control.tabs_with_members();
         (row.cluster, row.by_hand) = (status.cluster, by_hand);
         self.rows.borrow_mut().push(row);
         place

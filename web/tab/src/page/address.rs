@@ -1,6 +1,9 @@
 //! Reads the page's URL, and makes URLs for other tabs.
 
+use std::cell::RefCell;
+
 use browser::frame;
+use model::experiments::repeat::link::fragment;
 use model::settings::address::{Address, REPEAT, RUN, split};
 use model::{ApiError, Change, Code};
 use wasm_bindgen::prelude::*;
@@ -15,6 +18,19 @@ pub const LINK_MAX: usize = 8_192;
 extern "C" {
     #[wasm_bindgen(js_namespace = history, js_name = replaceState, catch)]
     fn replace_state(state: JsValue, title: &str, url: &str) -> Result<(), JsValue>;
+}
+
+thread_local! {
+    /// The steps of the experiment that this page shows.
+    static STEPS: RefCell<Option<String>> = const { RefCell::new(None) };
+}
+
+/// Puts other steps into the page's URL.
+pub(crate) fn set_steps(steps: &str) {
+    STEPS.set(Some(steps.to_owned()));
+    let here = href().unwrap_or_default();
+    let without_fragment = here.split('#').next().unwrap_or_default();
+    replace(&format!("{without_fragment}{}", fragment(steps)));
 }
 
 /// Changes what a reload opens. Browsers may refuse that if it happens too often.
@@ -88,12 +104,13 @@ pub fn current() -> Address {
 pub(crate) fn read_and_watch() -> Address {
     let address = current();
     let first = address.clone();
+    STEPS.set(first.get(REPEAT).map(str::to_owned));
     // Browsers keep the page if a new link differs only after the `#`.
     window::on_event("hashchange", move |_| {
         let new = current();
         let has_other_steps = new
             .get(REPEAT)
-            .is_some_and(|steps| Some(steps) != first.get(REPEAT));
+            .is_some_and(|steps| STEPS.with_borrow(|shown| shown.as_deref() != Some(steps)));
         if has_other_steps
             || new.get(RUN).or(new.get("question")).is_some() && new.settings() != first.settings()
         {

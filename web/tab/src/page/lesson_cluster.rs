@@ -1,5 +1,5 @@
 //! Records which clusters were created by the link to a lesson. `www/experiments/own.js` lets a lesson ruin only those.
-//! A link that repeats an experiment gets such a cluster, too, which is deleted later.
+//! A link that repeats an experiment gets such a cluster, too, which is deleted later, unless the visitor writes in it.
 
 use super::clusters;
 use crate::error::warn_if_failed;
@@ -21,10 +21,21 @@ pub(crate) fn new_temporary() -> String {
     name
 }
 
+pub(crate) fn is_temporary(cluster: &str) -> bool {
+    cluster.starts_with(PREFIX) && creator(cluster).as_deref() == Some(REPEATED)
+}
+
+/// Makes a temporary cluster the visitor's, so that only a press deletes it.
+pub(crate) fn keep(cluster: &str) {
+    if is_temporary(cluster) {
+        set_creator(cluster, None);
+    }
+}
+
 /// Deletes the temporary clusters that no tab has open.
 pub(crate) async fn delete_temporary(except: &str) {
     for (name, _) in clusters::list().await.unwrap_or_default() {
-        if name != except && creator(&name).as_deref() == Some(REPEATED) {
+        if name != except && is_temporary(&name) {
             // It stays if it is open, or if the browser refuses. The next link tries again.
             _ = clusters::delete(&name).await;
         }
@@ -46,7 +57,7 @@ pub fn is_for_lessons(cluster: &str) -> bool {
 /// Call this before the cluster is opened. An existing cluster never becomes a lesson's.
 pub(crate) async fn note_if_new(page: &PageState) {
     if page.name.starts_with(PREFIX)
-        && creator(&page.name).as_deref() != Some(REPEATED)
+        && !is_temporary(&page.name)
         && matches!(registry::find(&page.name).await, Ok(None))
     {
         set_creator(&page.name, linked_experiment(page).as_deref());

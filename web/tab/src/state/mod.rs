@@ -101,7 +101,7 @@ impl PageState {
         self.waiting.take();
     }
 
-    pub(crate) fn is_closed(&self) -> bool {
+    pub fn is_closed(&self) -> bool {
         matches!(*self.ready.borrow(), Some(Err(_)))
     }
 

@@ -20,6 +20,7 @@ use crate::experiments::endurance::Endurance;
 use crate::experiments::measure::Measuring;
 use crate::lessons::exercise;
 use crate::state::navigation::Navigation;
+use crate::state::repeating::Repeating;
 use crate::state::shown::entry::EntrySelection;
 use crate::state::shown::keys::KeySource;
 use crate::state::shown::marked::Marked;
@@ -102,7 +103,7 @@ pub fn Lab(app: AppState, below_map: ActionStatus) -> impl IntoView {
                         </Logs>
                     }
                 })}
-            <Timeline sources is_open=has_timeline>
+            <Timeline sources is_open=has_timeline repeating=Repeating::get()>
                 <TimelineOpeners shown diagram />
             </Timeline>
             <Diagram player client selection details is_open=diagram.is_open />

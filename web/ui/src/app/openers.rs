@@ -51,7 +51,7 @@ impl DiagramSwitch {
         switch
     }
 
-    /// Opens it for an exercise, a saved run, single steps, and a replay.
+    /// Opens it for an exercise, another program's trace, single steps, and a replay. A recording opens the timeline instead.
     /// Each does so when it begins, so that people can close it again. A replay that has opened it also closes it.
     pub fn open_when_needed(
         self,
@@ -59,7 +59,7 @@ impl DiagramSwitch {
         settings: RwSignal<Settings>,
         virtual_time: VirtualTime,
     ) {
-        let replay = Replay::get();
+        let (replay, navigation) = (Replay::get(), Navigation::get());
         if settings.with_untracked(|settings| {
             !settings.question.is_empty() || settings.simulation.logs.is_some()
         }) {
@@ -78,7 +78,12 @@ impl DiagramSwitch {
             if has_left_replay && is_only_for_replay.get_value() && state == State::Needed {
                 self.set(State::Closed);
             }
-            if is_run && !was_run || is_stepped && !was_stepped || is_replay && !was_replay {
+            let has_opened = is_run && !was_run;
+            let is_trace = shown.foreign.get_untracked();
+            if has_opened && !is_trace {
+                navigation.open_timeline();
+            }
+            if has_opened && is_trace || is_stepped && !was_stepped || is_replay && !was_replay {
                 self.need();
             }
             [is_run, is_stepped, is_replay]

@@ -6,14 +6,15 @@ use leptos::task::spawn_local;
 use crate::app::bar::{summary, title};
 use crate::cluster::controls::Controls;
 use crate::data::write::requests::Requests;
-use crate::experiments::repeat::Repeating;
 use crate::lessons::guide::GuideState;
+use crate::lessons::guide::leave::open_lesson;
 use crate::panels::room;
 use crate::panels::share::Sharing;
 use crate::state::live;
 use crate::state::live::{Client, Live, Reports, updates};
 use crate::state::load_form::LoadForm;
 use crate::state::navigation::Navigation;
+use crate::state::repeating::Repeating;
 use crate::state::results::Results;
 use crate::state::shown::Shown;
 use crate::state::shown::player::Player;
@@ -67,8 +68,10 @@ impl AppState {
         Navigation::provide(client, live, player, guide.lesson());
         // Without trials, *Measure* has nothing else to show.
         LoadForm::provide(!client.capabilities().disks);
-        Sharing::provide(client, player, controls.results);
-        Repeating::provide(client);
+        Repeating::provide(client, live, results);
+        // Like a lesson, an experiment gets a page and a cluster of its own.
+        let leave_for = Callback::new(move |link| open_lesson(link, client, shown));
+        Sharing::provide(client, player, results, leave_for);
         let has_no_cluster = RwSignal::new(false);
         spawn_local(async move {
             has_no_cluster.try_set(client.cluster().page.ready().await.is_err());

@@ -9,6 +9,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::state::live::Client;
 use crate::widgets::action::{ActionStatus, FollowUp, Said};
+use model::settings::Engine;
 use tab::page::address;
 
 #[wasm_bindgen]
@@ -20,6 +21,16 @@ extern "C" {
 /// What people should know before they pass the link on.
 pub fn about_link(client: Client) -> String {
     format!("{}{}", client.capabilities().words.link, local_note())
+}
+
+/// The label of the button that copies the link to a cluster. It names what the recipient gets.
+pub fn link_label(engine: Engine) -> &'static str {
+    match engine {
+        Engine::Tabs => "Copy a link to an empty cluster",
+        Engine::Room => "Copy an invitation to this room",
+        Engine::Simulated => "Copy a link to this simulation",
+        Engine::Etcd => "Copy a link to this etcd",
+    }
 }
 
 /// A sentence to append if the page's server is this machine. Otherwise empty.
@@ -86,6 +97,7 @@ pub fn CopyLink(
     #[prop(optional)]
     explains: bool,
 ) -> impl IntoView {
+    let engine = client.cluster().page.settings().engine;
     let share = move |_| {
         let experiment = experiment.get_untracked();
         let cluster = client.cluster();
@@ -100,7 +112,10 @@ pub fn CopyLink(
     };
     view! {
         <button type="button" data-testid=hook title=about_link(client) on:click=share>
-            "Copy a link to this"
+            {move || match experiment.get() {
+                Some(_) if engine == Engine::Tabs => "Copy a link to this experiment",
+                _ => link_label(engine),
+            }}
         </button>
     }
 }

@@ -11,6 +11,7 @@ pub mod choice;
 pub mod live;
 pub mod load_form;
 pub mod navigation;
+pub mod repeating;
 pub mod replay;
 pub mod results;
 pub mod shown;

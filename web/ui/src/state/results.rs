@@ -115,6 +115,19 @@ impl Results {
         self.machine.read_value().began_ms()
     }
 
+    /// The live rows without anything that came after a moment.
+    pub fn rows_until(self, to_ms: f64) -> Vec<Row> {
+        self.update();
+        self.machine
+            .read_value()
+            .rows_until(to_ms, &self.live.history.read_value())
+    }
+
+    /// When the visitor last cleared the live list.
+    pub fn cleared_ms(self) -> Option<f64> {
+        self.machine.read_value().cleared_ms()
+    }
+
     /// A node that restarts causes an input that repeats the settings. Drawing its crash then would delay its recovery.
     fn send_at(self, at_ms: f64, input: Input) {
         let is_news = !self.machine.read_value().knows(&input);

@@ -29,7 +29,7 @@ pub fn size_of(element: NodeRef<Div>) -> RwSignal<(f64, f64)> {
         let measured = element.clone();
         let measure = move || {
             let length = |pixels: i32| (f64::from(pixels) / scale()).floor();
-            if measured.client_width() > 0 {
+            if measured.client_width() > 0 && !size.is_disposed() {
                 set_if_changed(
                     size,
                     (
@@ -42,7 +42,7 @@ pub fn size_of(element: NodeRef<Div>) -> RwSignal<(f64, f64)> {
         measure();
         // Drawing again within the observer's call would be reported as an error.
         let measure = move || request_animation_frame(measure.clone());
-        // Views exist for the lifetime of the page, so this is never freed.
+        // The browser frees the observer with its element.
         ResizeObserver::new(&Closure::<dyn Fn()>::new(measure).into_js_value()).observe(&element);
     });
     size

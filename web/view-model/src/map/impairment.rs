@@ -177,7 +177,7 @@ impl Measure {
         }
     }
 
-    fn get(self, fault: &LinkFault) -> f64 {
+    pub fn get(self, fault: &LinkFault) -> f64 {
         match self {
             Self::Delay => fault.delay_ms,
             Self::Jitter => fault.jitter_ms,
@@ -211,6 +211,18 @@ impl Measure {
             _ if ImpairmentKind::from_fault(fault).measures().contains(&self) => "0".to_owned(),
             _ => number(self.usual()),
         }
+    }
+
+    /// The fault with this number as it was typed.
+    ///
+    /// # Errors
+    /// A sentence that says what the number must be.
+    pub fn changed(self, mut fault: LinkFault, typed: &str) -> Result<LinkFault, String> {
+        self.set(&mut fault, self.number(typed)?);
+        if fault == LinkFault::default() {
+            return Err(format!("{} must be more than 0.", self.label()));
+        }
+        Ok(fault)
     }
 
     fn number(self, typed: &str) -> Result<f64, String> {

@@ -1,15 +1,13 @@
 //! Computes the answer of a comparison from its trials.
 
 use super::figure::{self, Figure};
-use super::rank_test::p_value;
+use super::rank_test::{Significance, significance};
 use super::words;
 use crate::text::figures::{grouped, seconds};
 use model::experiments::fault::{Fault, Who};
 use model::experiments::measure::plan::Question;
 use model::experiments::measure::row::Row;
 
-/// How often an answer may claim a difference that isn't there. Its comparisons share this (Bonferroni's correction).
-const ERROR_RATE: f64 = 0.05;
 const SIGNIFICANT: &str = "The difference is statistically significant.";
 const UNCLEAR: &str = "The difference is not statistically significant.";
 const TOO_FEW: &str = "More trials are needed to tell a difference from chance.";
@@ -25,8 +23,7 @@ pub struct Answer {
 }
 
 impl Answer {
-    /// `earlier` are the rows of older comparisons, newest first.
-    pub fn new(rows: &[Row], earlier: &[Row]) -> Self {
+    pub fn new(rows: &[Row]) -> Self {
         let mut answer = Self::default();
         let counted = Vec::from_iter(rows.iter().filter(|row| row.counted().next().is_some()));
         let subjects =
@@ -48,7 +45,7 @@ impl Answer {
                     );
                 }
             }
-            (None, [row]) => answer.single(row, earlier),
+            (None, [row]) => answer.single(row),
             (None, all) => {
                 let common = words::common_conditions(rows);
                 for row in all {
@@ -60,7 +57,7 @@ impl Answer {
                     );
                     answer.say(format!(
                         "{name}: {} {}.",
-                        subject(figure),
+                        subject(row, figure),
                         amount(row, figure)
                     ));
                 }
@@ -76,14 +73,47 @@ impl Answer {
         answer
     }
 
+    /// Compares two rows that the visitor has ticked. The first is the earlier one.
+    pub fn of_pair(pair: [&Row; 2]) -> Self {
+        let (mut answer, [a, b]) = (Self::default(), pair);
+        let figure = Figure::of_pair(pair);
+        if pair.iter().any(|row| !figure.is_measured_by(row)) {
+            answer.say(
+                "One of these rows has no trial that counts, so they can't be compared.".to_owned(),
+            );
+            return answer;
+        }
+        let places = [(a, b, "the earlier row"), (b, a, "the later row")];
+        for ((row, other, place), amount) in places.into_iter().zip(amounts(pair, figure)) {
+            let mut name = [vec![words::title(row)], words::contrast(row, other)].concat();
+            name.extend(
+                (name.len() == 1 && words::title(other) == name[0]).then(|| place.to_owned()),
+            );
+            let few = few_trials(row, figure);
+            answer.say(format!(
+                "{}: {} {amount}{few}.",
+                name.join(", "),
+                subject(row, figure)
+            ));
+        }
+        if answer.differ(figure, pair, 1) {
+            answer.say(SIGNIFICANT.to_owned());
+        }
+        // Two trials without recovery end a row, and are too few for the test.
+        else if pair.iter().all(|row| figure.of_row(row).is_finite()) {
+            answer.say(unclear(figure, pair, 1).to_owned());
+        }
+        answer
+    }
+
     fn say(&mut self, mut sentence: String) {
         sentence[..1].make_ascii_uppercase();
         self.lines.push(sentence);
     }
 
     fn differ(&mut self, figure: Figure, [a, b]: [&Row; 2], comparisons: u32) -> bool {
-        let differ =
-            p_value(&figure.sample(a), &figure.sample(b)) <= ERROR_RATE / f64::from(comparisons);
+        let differ = significance(&figure.sample(a), &figure.sample(b), comparisons)
+            == Significance::Significant;
         self.has_difference |= differ;
         differ
     }
@@ -98,7 +128,7 @@ impl Answer {
         let figure = Figure::of(pair[0]);
         let mut line = sentence(amounts(pair, figure));
         if !self.differ(figure, pair, comparisons) {
-            line = format!("{line} {}", unclear(pair, comparisons));
+            line = format!("{line} {}", unclear(figure, pair, comparisons));
         }
         self.say(line);
     }
@@ -194,35 +224,14 @@ impl Answer {
         self.say(HUNG_DISK.to_owned());
     }
 
-    /// One row, beside the most similar one of an earlier comparison.
-    fn single(&mut self, row: &Row, earlier: &[Row]) {
+    fn single(&mut self, row: &Row) {
         let figure = Figure::of(row);
-        let similar = most_similar(row, earlier);
-        let [now, then] = amounts([row, similar.as_ref().map_or(row, |(old, _)| old)], figure);
+        let [amount, _] = amounts([row, row], figure);
         self.say(format!(
-            "{} {now}{}.",
-            subject(figure),
+            "{} {amount}{}.",
+            subject(row, figure),
             few_trials(row, figure)
         ));
-        if let Some((old, contrast)) = similar {
-            let subject = if figure.is_latency() {
-                subject(figure)
-            } else {
-                "writes stopped"
-            };
-            self.say(format!(
-                "in an earlier comparison ({}), {subject} {then}{}.",
-                contrast.join(", "),
-                few_trials(old, figure)
-            ));
-            if self.differ(figure, [row, old], 1) {
-                self.say(SIGNIFICANT.to_owned());
-            }
-            // Two trials without recovery end a row, and are too few for the test.
-            else if [row, old].iter().all(|row| figure.of_row(row).is_finite()) {
-                self.say(unclear([row, old], 1).to_owned());
-            }
-        }
         let unrecovered = row.counted().filter(|trial| trial.until_repaired).count();
         if unrecovered > 0 && row.median_wait_ms.is_some() {
             self.say(format!(
@@ -230,8 +239,11 @@ impl Answer {
                 row.counted().count()
             ));
         }
-        let after = figure::wait_after_repair(row)
-            .filter(|ms| 2.0 * ms >= row.conditions.timeout_ms as f64 && figure == Figure::Wait);
+        let after = figure::wait_after_repair(row).filter(|ms| {
+            2.0 * ms >= row.conditions.timeout_ms as f64
+                && figure == Figure::Wait
+                && row.failure.fault != Fault::None
+        });
         self.lines.extend(after.map(|ms| {
             format!(
                 "After the fault was repaired, writes stopped for {}.",
@@ -242,14 +254,10 @@ impl Answer {
 }
 
 /// Says whether any result of so many trials could have shown a difference.
-fn unclear([a, b]: [&Row; 2], comparisons: u32) -> &'static str {
-    let ranks = Vec::from_iter((0..a.counted().chain(b.counted()).count()).map(|rank| rank as f64));
-    let (lower, upper) = ranks.split_at(a.counted().count());
-    let least = p_value(lower, upper);
-    if least <= ERROR_RATE / f64::from(comparisons) {
-        UNCLEAR
-    } else {
-        TOO_FEW
+fn unclear(figure: Figure, [a, b]: [&Row; 2], comparisons: u32) -> &'static str {
+    match significance(&figure.sample(a), &figure.sample(b), comparisons) {
+        Significance::TooFew => TOO_FEW,
+        _ => UNCLEAR,
     }
 }
 
@@ -262,26 +270,12 @@ fn few_trials(row: &Row, figure: Figure) -> &'static str {
     }
 }
 
-/// The newest row of the same failure that differs in the fewest conditions, with these.
-fn most_similar<'a>(row: &Row, earlier: &'a [Row]) -> Option<(&'a Row, Vec<String>)> {
-    let is_alike = |old: &&Row| {
-        (old.failure.who, old.failure.fault) == (row.failure.who, row.failure.fault)
-            && old.counted().any(|trial| match Figure::of(row) {
-                Figure::Wait => true,
-                Figure::AnyWait => trial.elections.is_some() && !old.by_hand,
-                Figure::P50 | Figure::P99 => trial.p50_ms.is_some(),
-            })
-    };
-    earlier
-        .iter()
-        .filter(is_alike)
-        .map(|old| (old, words::contrast(old, row)))
-        .filter(|(_, contrast)| !contrast.is_empty())
-        .min_by_key(|(_, contrast)| contrast.len())
-}
-
-fn subject(figure: Figure) -> &'static str {
+fn subject(row: &Row, figure: Figure) -> &'static str {
     match figure {
+        // Rows of earlier builds have no latencies.
+        Figure::Wait | Figure::AnyWait if row.failure.fault == Fault::None => {
+            "the slowest write waited"
+        }
         Figure::Wait => "writes stopped",
         Figure::AnyWait => "during the fault or after its repair, writes stopped",
         Figure::P50 => "a typical write took",

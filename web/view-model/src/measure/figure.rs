@@ -29,9 +29,40 @@ impl Figure {
             }
             (_, Fault::SlowDisk) => Self::P50,
             (_, Fault::None) if row.conditions.loss_pct > 0.0 => Self::P99,
-            (_, Fault::None) if row.conditions.link_delay_ms > 0.0 => Self::P50,
+            (_, Fault::None) => Self::P50,
             _ => Self::Wait,
         }
+    }
+
+    /// The figure by which two rows can be compared. A row without a fault is about its latency.
+    pub fn of_pair(pair: [&Row; 2]) -> Self {
+        let own = pair.map(Self::of);
+        let lacks_fault = pair.iter().any(|row| row.failure.fault == Fault::None);
+        let wanted = match own {
+            [a, b] if a == b => a,
+            _ if lacks_fault || own.iter().all(|it| it.is_latency()) => {
+                if own.contains(&Self::P99) {
+                    Self::P99
+                } else {
+                    Self::P50
+                }
+            }
+            _ if own.contains(&Self::AnyWait) => Self::AnyWait,
+            _ => Self::Wait,
+        };
+        if pair.iter().all(|row| wanted.is_measured_by(row)) {
+            wanted
+        } else {
+            Self::Wait
+        }
+    }
+
+    pub fn is_measured_by(self, row: &Row) -> bool {
+        row.counted().any(|trial| match self {
+            Self::Wait => true,
+            Self::AnyWait => trial.elections.is_some() && !row.by_hand,
+            Self::P50 | Self::P99 => trial.p50_ms.is_some(),
+        })
     }
 
     pub fn is_latency(self) -> bool {
@@ -70,7 +101,7 @@ impl Figure {
     }
 }
 
-fn median(mut values: Vec<f64>) -> Option<f64> {
+pub fn median(mut values: Vec<f64>) -> Option<f64> {
     values.sort_unstable_by(f64::total_cmp);
     Some(f64::midpoint(
         *values.get(values.len() / 2)?,

@@ -2,10 +2,7 @@
 
 use super::answer::Answer;
 use super::words;
-use model::experiments::measure::row::{Ending, Row};
-
-/// How many earlier rows an answer searches for a similar one. Without a limit, the time would grow with the square of the rows.
-const EARLIER_MAX: usize = 100;
+use model::experiments::measure::row::{Ending, Row, RowId};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Group {
@@ -26,18 +23,12 @@ impl Group {
     }
 
     /// The first `count` of [`Self::all`].
-    pub fn newest(mut rows: &[Row], count: usize) -> Vec<Self> {
-        let runs = rows
-            .chunk_by(|a, b| a.started_ms == b.started_ms)
-            .take(count);
-        runs.map(|own| {
-            rows = &rows[own.len()..];
-            Self::new(own, &rows[..rows.len().min(EARLIER_MAX)])
-        })
-        .collect()
+    pub fn newest(rows: &[Row], count: usize) -> Vec<Self> {
+        let groups = rows.chunk_by(|a, b| a.started_ms == b.started_ms);
+        groups.take(count).map(Self::new).collect()
     }
 
-    fn new(rows: &[Row], earlier: &[Row]) -> Self {
+    fn new(rows: &[Row]) -> Self {
         let last = &rows[rows.len() - 1];
         let title = match last.question {
             Some(question) => words::question(question, last.failure.fault).to_owned(),
@@ -46,7 +37,7 @@ impl Group {
             None => words::title(last),
         };
         let conditions = words::common_conditions(rows);
-        let mut answer = Answer::new(rows, earlier).lines;
+        let mut answer = Answer::new(rows).lines;
         answer.extend(shortfall(rows));
         Self {
             id: last.started_ms,
@@ -55,6 +46,20 @@ impl Group {
             answer,
             rows: rows.to_vec(),
         }
+    }
+}
+
+/// The lines that compare the two rows that the visitor has ticked, or that ask for the second.
+pub fn ticked_answer(rows: &[Row], ticked: &[RowId]) -> Vec<String> {
+    let mut found = Vec::from_iter(rows.iter().filter(|row| ticked.contains(&row.id())));
+    found.sort_by_key(|row| row.id());
+    match found[..] {
+        [] => Vec::new(),
+        [earlier, later] => Answer::of_pair([earlier, later]).lines,
+        _ => vec![
+            "Tick a second row to compare the two. It can be in any of the results below."
+                .to_owned(),
+        ],
     }
 }
 

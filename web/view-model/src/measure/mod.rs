@@ -3,10 +3,10 @@
 //! [`repairs`] says which faults a measurement repairs first.
 
 mod answer;
-mod figure;
+pub(crate) mod figure;
 pub mod files;
 pub mod group;
-mod rank_test;
+pub(crate) mod rank_test;
 pub mod repairs;
 pub mod table;
 #[cfg(test)]

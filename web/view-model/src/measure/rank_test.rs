@@ -3,8 +3,40 @@
 /// With up to this many values in both samples, all ways to divide them are counted.
 const EXACT_MAX: usize = 14;
 
+/// How often an answer may claim a difference that isn't there.
+const ERROR_RATE: f64 = 0.05;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Significance {
+    Significant,
+    Unclear,
+    /// No result of so few values could have shown a difference.
+    TooFew,
+}
+
+/// Whether two samples differ. An answer's `comparisons` share the error rate (Bonferroni's correction).
+pub fn significance(a: &[f64], b: &[f64], comparisons: u32) -> Significance {
+    let differ = |a: &[f64], b: &[f64]| p_value(a, b) <= ERROR_RATE / f64::from(comparisons);
+    let ranks = Vec::from_iter((0..a.len() + b.len()).map(|rank| rank as f64));
+    if differ(a, b) {
+        Significance::Significant
+    } else if differ(&ranks[..a.len()], &ranks[a.len()..]) {
+        Significance::Unclear
+    } else {
+        Significance::TooFew
+    }
+}
+
+/// Whether the values of `a` rank lower than those of `b`.
+pub fn is_lower(a: &[f64], b: &[f64]) -> bool {
+    let orders = a
+        .iter()
+        .flat_map(|one| b.iter().map(|other| one.total_cmp(other) as i64));
+    orders.sum::<i64>() < 0
+}
+
 /// How often chance alone sets two samples of one distribution this far apart.
-pub fn p_value(a: &[f64], b: &[f64]) -> f64 {
+fn p_value(a: &[f64], b: &[f64]) -> f64 {
     if a.is_empty() || b.is_empty() {
         return 1.0;
     }

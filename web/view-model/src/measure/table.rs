@@ -4,6 +4,7 @@ use super::figure::{self, Figure};
 use super::group::Group;
 use super::words;
 use crate::text::figures::{count, grouped, seconds};
+use model::experiments::fault::Fault;
 use model::experiments::measure::row::{Row, RowId};
 
 pub const HEADS: [&str; 5] = [
@@ -71,6 +72,43 @@ pub struct Table {
     pub lines: Vec<Line>,
 }
 
+/// The axis of the dots, in percent of the plot's width.
+pub(crate) struct Axis {
+    longest_ms: f64,
+}
+
+impl Axis {
+    /// The heights of successive dots, so that equal values don't hide each other.
+    pub const OFFSETS: [f64; 5] = [0.0, 1.0, -1.0, 0.5, -0.5];
+
+    pub fn new(values_ms: impl IntoIterator<Item = f64>) -> Self {
+        let finite = values_ms.into_iter().filter(|ms| ms.is_finite());
+        Self {
+            longest_ms: finite.fold(50.0, f64::max),
+        }
+    }
+
+    pub fn x(&self, ms: f64) -> f64 {
+        (AXIS_END * ms / self.longest_ms).min(100.0)
+    }
+
+    pub fn ticks(&self) -> Vec<(f64, String)> {
+        let longest = self.longest_ms;
+        let mut steps =
+            (1..7).flat_map(|power| [1, 2, 5].map(|digit| f64::from(digit * 10_u32.pow(power))));
+        let step = steps.find(|step| longest < 3.5 * step).unwrap_or(longest);
+        let label = |ms: f64| {
+            if longest < 500.0 {
+                format!("{ms} ms")
+            } else {
+                format!("{} s", ms / 1_000.0)
+            }
+        };
+        let times = (0..=(longest / step) as u32).map(|count| f64::from(count) * step);
+        times.map(|ms| (self.x(ms), label(ms))).collect()
+    }
+}
+
 impl Table {
     pub fn new(group: &Group) -> Self {
         let Some(figure) = group.rows.last().map(Figure::of) else {
@@ -80,18 +118,7 @@ impl Table {
             .rows
             .iter()
             .flat_map(|row| figure.sample(row).into_iter().chain([figure.of_row(row)]));
-        let longest = values.filter(|ms| ms.is_finite()).fold(50.0, f64::max);
-        let mut steps =
-            (1..7).flat_map(|power| [1, 2, 5].map(|digit| f64::from(digit * 10_u32.pow(power))));
-        let step = steps.find(|step| longest < 3.5 * step).unwrap_or(longest);
-        let x = |ms: f64| (AXIS_END * ms / longest).min(100.0);
-        let label = |ms: f64| {
-            if longest < 500.0 {
-                format!("{ms} ms")
-            } else {
-                format!("{} s", ms / 1_000.0)
-            }
-        };
+        let axis = Axis::new(values);
         let dot = match figure {
             Figure::Wait => "downtime",
             Figure::AnyWait => "downtime, during or after the fault",
@@ -100,14 +127,11 @@ impl Table {
         };
         Self {
             caption: format!("Each dot is one trial's {dot}."),
-            ticks: (0..=(longest / step) as u32)
-                .map(|count| f64::from(count) * step)
-                .map(|ms| (x(ms), label(ms)))
-                .collect(),
+            ticks: axis.ticks(),
             lines: group
                 .rows
                 .iter()
-                .map(|row| line(row, &group.conditions, figure, x))
+                .map(|row| line(row, &group.conditions, figure, |ms| axis.x(ms)))
                 .collect(),
         }
     }
@@ -117,7 +141,7 @@ fn line(row: &Row, common: &[String], figure: Figure, x: impl Fn(f64) -> f64) ->
     let dots = row
         .trials
         .iter()
-        .zip([0.0, 1.0, -1.0, 0.5, -0.5].into_iter().cycle())
+        .zip(Axis::OFFSETS.into_iter().cycle())
         .enumerate()
         .map(|(place, (trial, y))| Dot {
             place,
@@ -170,6 +194,7 @@ fn line(row: &Row, common: &[String], figure: Figure, x: impl Fn(f64) -> f64) ->
         .map(|figure| figure.unwrap_or_else(|| "–".to_owned())),
         asked: match figure {
             Figure::P50 | Figure::P99 => LATENCY,
+            _ if row.failure.fault == Fault::None && row.p50_ms.is_some() => LATENCY,
             Figure::AnyWait if after > Some(Figure::Wait.of_row(row)) => AFTER_REPAIR,
             _ => WAIT,
         },

@@ -3,7 +3,7 @@
 use fastrand::Rng;
 
 use super::answer::Answer;
-use super::group::Group;
+use super::group::{Group, ticked_answer};
 use super::table::{HEADS, Table};
 use model::experiments::fault::{Failure, Fault, Who};
 use model::experiments::measure::conditions::Conditions;
@@ -56,6 +56,10 @@ fn crashes(trials: u64, query: &str, wait: impl FnMut(usize) -> Option<u64>) -> 
     )
 }
 
+fn pair(earlier: &[Row], later: &[Row]) -> Answer {
+    Answer::of_pair([&earlier[0], &later[0]])
+}
+
 #[test]
 fn rows_of_one_distribution_are_rarely_called_different() {
     type Waits<'a> = &'a mut dyn FnMut(usize) -> Option<u64>;
@@ -78,12 +82,12 @@ fn rows_of_one_distribution_are_rarely_called_different() {
     };
     for question in Question::ALL {
         check(&format!("{question:?}"), &|wait| {
-            Answer::new(&ask(question, wait), &[])
+            Answer::new(&ask(question, wait))
         });
     }
     for (new, old) in [(5, 5), (10, 5), (10, 10), (3, 30), (30, 30)] {
         check(&format!("{new} and {old} trials"), &|wait| {
-            Answer::new(
+            pair(
                 &crashes(new, "?", &mut *wait),
                 &crashes(old, "?tick_ms=20", wait),
             )
@@ -200,22 +204,56 @@ fn a_row_names_only_what_differs_from_its_behaviour() {
 }
 
 #[test]
-fn a_run_is_compared_with_the_most_similar_earlier_one() {
+fn rows_of_different_measurements_are_compared_only_when_ticked() {
     let mut five = crashes(10, "?", |_| Some(40));
-    five[0].conditions.nodes = 5;
-    let earlier = [
-        crashes(10, "?pre_vote=off", |_| Some(900)),
-        crashes(10, "?", |_| Some(30)),
-    ]
-    .concat();
+    (five[0].conditions.nodes, five[0].started_ms) = (5, 1);
+    let rows = [five, crashes(10, "?", |_| Some(30))].concat();
+    assert_eq!(Group::all(&rows)[0].answer, ["Writes stopped for 40 ms."]);
+    assert!(ticked_answer(&rows, &[(1, 0), (7, 0)])[0].starts_with("Tick a second row"));
     assert_eq!(
-        Answer::new(&five, &earlier).lines,
+        ticked_answer(&rows, &[(1, 0), (0, 0)]),
         [
-            "Writes stopped for 40 ms.",
-            "In an earlier comparison (3 nodes), writes stopped for 30 ms.",
+            "Leader crashes, 3 nodes: writes stopped for 30 ms.",
+            "Leader crashes, 5 nodes: writes stopped for 40 ms.",
             "The difference is statistically significant."
         ]
     );
+}
+
+#[test]
+fn a_row_without_a_fault_leads_with_its_latency() {
+    let plan = Plan {
+        rows: vec![Planned::new(Failure::of_leader(Fault::None), 5)],
+        question: None,
+    };
+    let [near, far] = [30, 198].map(|ms| run(&plan, "?", |_| Some(ms)));
+    assert_eq!(Group::all(&far)[0].answer, ["A typical write took 198 ms."]);
+    assert_eq!(
+        pair(&near, &far).lines[..2],
+        [
+            "Nothing fails, the earlier row: a typical write took 30 ms.",
+            "Nothing fails, the later row: a typical write took 198 ms."
+        ]
+    );
+    let mut old = near.clone();
+    old[0]
+        .trials
+        .iter_mut()
+        .for_each(|trial| trial.p50_ms = None);
+    for lines in [Answer::new(&old).lines, pair(&old, &far).lines] {
+        assert!(!lines.concat().contains("stopped"), "{lines:?}");
+    }
+}
+
+#[test]
+fn the_link_to_a_measurement_says_what_it_lacks() {
+    let mut situation = model::account::list::Situation::default();
+    situation.faults.links = vec![crate::history::tests::cut(1, 2)];
+    assert_eq!(super::words::link_lacks(&situation, 1), "");
+    situation.faults.links[0].fault.loss_pct = 5.0;
+    assert!(super::words::link_lacks(&situation, 2).ends_with(
+        "lacks: the delays and losses of single links, and the spread of the nodes over several tabs."
+    ));
 }
 
 #[test]
@@ -246,7 +284,7 @@ fn a_follower_is_compared_by_the_cost_of_its_return() {
         }
         rows
     };
-    let answer = Answer::new(&returning("?pre_vote=off", 900), &returning("?", 10));
+    let answer = pair(&returning("?pre_vote=off", 900), &returning("?", 10));
     assert!(
         answer.has_difference && answer.lines[0].ends_with("for 0.90 s."),
         "{answer:?}"
@@ -255,7 +293,7 @@ fn a_follower_is_compared_by_the_cost_of_its_return() {
 
 #[test]
 fn too_few_trials_are_no_tie() {
-    let answer = Answer::new(
+    let answer = pair(
         &crashes(2, "?", |_| Some(600)),
         &crashes(4, "?tick_ms=99", |_| Some(1_200)),
     );
@@ -264,7 +302,7 @@ fn too_few_trials_are_no_tie() {
 
 #[test]
 fn a_figure_of_one_or_two_trials_says_so() {
-    let answer = Answer::new(
+    let answer = pair(
         &crashes(2, "?", |_| Some(600)),
         &crashes(1, "?tick_ms=99", |_| Some(1_200)),
     );

@@ -3,6 +3,8 @@
 use crate::settings::form::{PAUSES, TIMING};
 use crate::settings::labels;
 use crate::text::figures::{count, grouped, seconds};
+use model::account::list::Situation;
+use model::api::status::NODES_MAX;
 use model::experiments::fault::{Failure, Fault, Who};
 use model::experiments::measure::plan::Question;
 use model::experiments::measure::row::{Discarded, Election, Outcome, Row};
@@ -244,6 +246,35 @@ pub fn details(row: &Row, common: &[String]) -> Vec<String> {
             .map(|(_, note)| note.to_owned()),
     );
     parts
+}
+
+/// The conditions of a measurement that its link doesn't have, as a sentence. Empty if it has all.
+pub fn link_lacks(situation: &Situation, tabs: usize) -> String {
+    // A measurement repairs the other faults before it begins.
+    let has_slow_links =
+        situation.faults.links != situation.faults.clone().without_slow_links().links;
+    let lacking = [
+        (has_slow_links, "the delays and losses of single links"),
+        (!situation.learners.is_empty(), "the learners"),
+        (
+            situation.voters.len() as u64 > NODES_MAX,
+            "some of the voters",
+        ),
+        (tabs > 1, "the spread of the nodes over several tabs"),
+    ];
+    let lacking = Vec::from_iter(
+        lacking
+            .iter()
+            .filter(|(is_so, _)| *is_so)
+            .map(|(_, words)| *words),
+    );
+    match lacking[..] {
+        [] => String::new(),
+        _ => format!(
+            "The result also depends on what the link lacks: {}.",
+            lacking.join(", and ")
+        ),
+    }
 }
 
 pub fn trial_wait(trial: &Outcome) -> String {

@@ -55,9 +55,9 @@ impl Panel {
     pub fn chapter(self) -> Option<&'static str> {
         Some(match self {
             Self::Measure => "manual/measure.html",
-            Self::Settings => "manual/page.html#settings",
-            Self::Inspect => "manual/page.html#inspect",
-            Self::Files => "manual/page.html#save-open-and-share",
+            Self::Settings => "manual/page.html#find-your-way-around",
+            Self::Inspect => "manual/page.html#find-your-way-around",
+            Self::Files => "manual/page.html#share-your-results",
             Self::Etcd => "manual/etcd.html",
             Self::Reset => "manual/page.html#delete-everything",
             Self::Room => "manual/room.html",

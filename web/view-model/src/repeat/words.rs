@@ -1,81 +1,99 @@
 //! Describes a plan, its progress and what it lacks.
 
 use super::capture::{Capture, GAP_MAX_MS, Remark};
+use super::names::Names;
 use crate::results::conditions::{describe_live_settings, describe_settings};
 use crate::settings::{form, labels};
 use crate::text::figures::count;
-use model::experiments::repeat::{Action, Node, Plan, Progress, Verb, Ways};
+use model::experiments::repeat::visit::Queue;
+use model::experiments::repeat::{Action, Plan, Progress, Verb, Ways};
 use model::experiments::write_rate::WriteRate;
 use model::settings::{Setting, Settings};
 use model::{Change, DiskFault, LinkFault};
 
-const NUMBERS: [&str; 9] = [
-    "one", "two", "three", "four", "five", "six", "seven", "eight", "nine",
-];
-const ORDINALS: [&str; 4] = ["first", "second", "third", "fourth"];
+/// About how long it takes to load the page, to start a cluster, and to check a run's writes.
+const BETWEEN_RUNS_MS: u32 = 3_000;
 
 /// One line in the list of a plan's steps.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Line {
     pub time: String,
     pub text: String,
 }
 
-/// What *Run it* will do.
-pub fn introduction(plan: &Plan) -> String {
-    let nodes = plan.settings.nodes as usize;
-    format!(
-        "It takes {}, and runs on {} real {} in a temporary cluster. Your own data stays as it is.",
-        duration(plan.duration_ms),
-        number(nodes),
-        if nodes == 1 { "node" } else { "nodes" }
-    )
+/// What a visitor should know before a run. `is_first` says that the experiment has had none yet.
+pub fn introduction(plan: &Plan, is_first: bool) -> String {
+    let sentences = [
+        is_first.then(|| "Each run gets a new, temporary cluster of real nodes. Your own data stays as it is.".to_owned()),
+        (!plan.has_writes()).then(|| "Without writes, a run measures no downtime.".to_owned()),
+        (is_first && plan.is_shortened).then(shortened_gaps),
+    ];
+    Vec::from_iter(sentences.into_iter().flatten()).join(" ")
 }
 
-/// How a run differs from the original.
-pub fn caveat(plan: &Plan) -> String {
-    let shortened = plan.is_shortened.then(|| shortened_gaps() + " ");
-    shortened.unwrap_or_default() + "Real timing varies, so each run has its own figures."
+pub fn start_line(plan: &Plan) -> Line {
+    Line {
+        time: "Start".to_owned(),
+        text: start(plan),
+    }
+}
+
+pub fn end_line(plan: &Plan) -> Line {
+    Line {
+        time: seconds(plan.duration_ms.into()),
+        text: "End the run".to_owned(),
+    }
 }
 
 /// The conditions at the start.
 pub fn start(plan: &Plan) -> String {
-    let mut parts = vec![capitalized(&describe_settings(&plan.settings))];
-    parts.push(
-        plan.writes
-            .map_or("no writes".to_owned(), writes_per_second),
-    );
-    parts.join(", ")
+    let settings = describe_settings(&plan.settings);
+    format!("{}, {settings}, {}", size(plan), writes(plan.writes))
+}
+
+pub(super) fn size(plan: &Plan) -> String {
+    count(plan.settings.nodes, "node", "nodes")
 }
 
 pub fn steps(plan: &Plan) -> Vec<Line> {
-    let mut settings = plan.settings.clone();
-    let lines = plan.steps.iter().map(|step| Line {
-        time: seconds(step.at_ms.into()),
-        text: match &step.action {
+    let (names, mut settings) = (Names::new(plan), plan.settings.clone());
+    let lines = plan.steps.iter().enumerate().map(|(position, step)| {
+        let places = 0..step.action.places();
+        let nodes = Vec::from_iter(places.map(|place| names.at((position, place)).words.clone()));
+        let text = match &step.action {
             Action::Writes(None) => "Stop writing".to_owned(),
-            Action::Writes(Some(rate)) => format!("Send {}", writes_per_second(*rate)),
+            Action::Writes(rate) => format!("Send {}", writes(*rate)),
             Action::Configure(change) => configure(change, &mut settings),
-            Action::Nodes(verb, nodes) => act(*verb, &names(nodes, plan)),
-            Action::Disk(node, fault) => disk(&names(&[*node], plan), fault),
-            Action::Links(ways, fault) => links(ways, fault, plan),
+            Action::Nodes(verb, _) => format!("{} {}", verb_words(*verb), listed(nodes)),
+            Action::Disk(_, fault) => disk(&nodes[0], fault),
+            Action::Links(ways, fault) => links(ways, fault, &nodes),
             Action::HealAll => "Heal all links".to_owned(),
-            Action::AddLearner => "Add a learner".to_owned(),
-        },
+            Action::AddLearner => format!("Add {} as a learner", nodes[0]),
+        };
+        let time = seconds(step.at_ms.into());
+        Line { time, text }
     });
     lines.collect()
 }
 
-/// The settings that the visitor has fixed in this plan. `None` if there are none.
-pub fn fixed(plan: &Plan, fixed: &Change) -> Option<String> {
-    let settings = fixed.names().filter_map(Setting::named);
-    let phrases = Vec::from_iter(settings.map(|setting| labels::phrase(setting, &plan.settings)));
-    (!phrases.is_empty()).then(|| {
-        format!(
-            "Your own settings hold for the whole run: {}.",
-            phrases.join(", ")
-        )
-    })
+/// How long these runs take together: "about 3 minutes".
+pub fn time_of(plans: &[&Plan], rounds: usize) -> String {
+    let round_ms: u32 = plans
+        .iter()
+        .map(|plan| plan.duration_ms + BETWEEN_RUNS_MS)
+        .sum();
+    match rounds as u64 * u64::from(round_ms) / 1_000 {
+        seconds @ ..90 => format!("about {} seconds", seconds.next_multiple_of(5)),
+        seconds => format!("about {} minutes", (seconds + 30) / 60),
+    }
+}
+
+/// Which of several runs this is. Empty for a single one.
+pub fn turn(queue: &Queue) -> String {
+    match queue.orders.len() {
+        1 => String::new(),
+        all => format!("Run {} of {all}.", queue.position + 1),
+    }
 }
 
 pub fn progress(progress: &Progress, plan: &Plan) -> String {
@@ -85,11 +103,11 @@ pub fn progress(progress: &Progress, plan: &Plan) -> String {
     };
     match progress {
         Progress::Waiting => String::new(),
-        Progress::Preparing => "Preparing the cluster…".to_owned(),
-        Progress::Running(0) => "The experiment has begun.".to_owned(),
+        Progress::Preparing => "Starting a new cluster…".to_owned(),
+        Progress::Running(0) => "The run has begun.".to_owned(),
         Progress::Running(done) => step(done - 1),
-        Progress::Finished => "The experiment is over.".to_owned(),
-        Progress::Stopped => "You stopped it. Its faults stay until you repair them.".to_owned(),
+        Progress::Finished => "The run is over.".to_owned(),
+        Progress::Stopped => "The run was stopped.".to_owned(),
         Progress::Failed { step: None, why } => format!("It could not begin. {why}"),
         Progress::Failed {
             step: Some(position),
@@ -156,7 +174,6 @@ fn configure(change: &Change, settings: &mut Settings) -> String {
     *settings = after;
     let changed = Vec::from_iter(change.names().filter_map(Setting::named));
     match changed[..] {
-        [] => "Keep your own setting".to_owned(),
         [setting] if let Some(is_on) = form::is_on(setting, settings) => {
             format!(
                 "Switch {} “{}”",
@@ -174,22 +191,21 @@ fn configure(change: &Change, settings: &mut Settings) -> String {
     }
 }
 
-fn act(verb: Verb, nodes: &str) -> String {
-    let words = match verb {
+fn verb_words(verb: Verb) -> &'static str {
+    match verb {
         Verb::Crash => "Crash",
         Verb::ShutDown => "Shut down",
         Verb::Restart => "Restart",
         Verb::Pause => "Pause",
         Verb::Resume => "Resume",
-        Verb::Wipe => "Wipe the disk of",
-        Verb::DamageWal => "Damage the last WAL record of",
-        Verb::DamageSnapshot => "Damage the snapshot of",
+        Verb::Wipe => "Erase the disk of",
+        Verb::DamageWal => "Corrupt the last WAL record of",
+        Verb::DamageSnapshot => "Corrupt the newest snapshot of",
         Verb::Lead => "Transfer the leadership to",
         Verb::Promote => "Promote",
         Verb::Remove => "Remove",
         Verb::Replace => "Replace",
-    };
-    format!("{words} {nodes}")
+    }
 }
 
 fn disk(node: &str, fault: &DiskFault) -> String {
@@ -215,12 +231,12 @@ fn disk(node: &str, fault: &DiskFault) -> String {
     }
 }
 
-fn links(ways: &Ways, fault: &LinkFault, plan: &Plan) -> String {
-    let group = |nodes: &[Node]| match nodes {
+/// `names` are those of the senders, and then those of the receivers.
+fn links(ways: &Ways, fault: &LinkFault, names: &[String]) -> String {
+    let [from, to] = <[_; 2]>::from(names.split_at(ways.from.len())).map(|group| match group {
         [] => "the other nodes".to_owned(),
-        _ => names(nodes, plan),
-    };
-    let (from, to) = (group(&ways.from), group(&ways.to));
+        _ => listed(group.to_vec()),
+    });
     let is_around = ways.is_two_way && ways.to.is_empty();
     let noun = if (ways.from.len(), ways.to.len()) == (1, 1) {
         "link"
@@ -259,34 +275,7 @@ fn links(ways: &Ways, fault: &LinkFault, plan: &Plan) -> String {
     }
 }
 
-/// "the leader and two followers". The order stays, because later steps count the nodes.
-fn names(nodes: &[Node], plan: &Plan) -> String {
-    let runs = nodes.chunk_by(|one, next| (*one, *next) == (Node::Follower, Node::Follower));
-    let name = |run: &[Node]| match run[0] {
-        Node::Leader => "the leader".to_owned(),
-        Node::Follower if run.len() == 1 => "a follower".to_owned(),
-        Node::Follower => format!("{} followers", number(run.len())),
-        Node::OfStep { step, place } => {
-            let is_alone = plan
-                .steps
-                .get(step)
-                .is_none_or(|it| it.action.places() == 1);
-            let role = plan
-                .steps
-                .get(step)
-                .and_then(|it| it.action.nodes().get(place).copied());
-            match ORDINALS.get(place) {
-                _ if is_alone => format!("the node of step {}", step + 1),
-                _ if role == Some(Node::Leader) => format!("the leader of step {}", step + 1),
-                Some(ordinal) => format!("the {ordinal} node of step {}", step + 1),
-                None => format!("the {}th node of step {}", place + 1, step + 1),
-            }
-        }
-    };
-    listed(runs.map(name).collect())
-}
-
-fn listed(mut parts: Vec<String>) -> String {
+pub(super) fn listed(mut parts: Vec<String>) -> String {
     let last = parts.pop().unwrap_or_default();
     if parts.is_empty() {
         last
@@ -295,27 +284,14 @@ fn listed(mut parts: Vec<String>) -> String {
     }
 }
 
-fn writes_per_second(rate: WriteRate) -> String {
-    count(rate.per_second().into(), "write", "writes") + " per second"
-}
-
-fn number(count: usize) -> String {
-    let word = NUMBERS.get(count.wrapping_sub(1));
-    word.map_or_else(|| count.to_string(), |word| (*word).to_owned())
-}
-
-fn seconds(ms: f64) -> String {
-    format!("{} s", ms / 1_000.0)
-}
-
-fn duration(ms: u32) -> String {
-    match u64::from(ms.div_ceil(1_000)) {
-        seconds @ ..120 => count(seconds, "second", "seconds"),
-        seconds => format!("about {} minutes", (seconds + 30) / 60),
+pub(super) fn writes(rate: Option<WriteRate>) -> String {
+    match rate {
+        Some(rate) => count(rate.per_second().into(), "write", "writes") + " per second",
+        None => "no writes".to_owned(),
     }
 }
 
-fn capitalized(text: &str) -> String {
-    let (first, rest) = text.split_at_checked(1).unwrap_or(("", text));
-    first.to_ascii_uppercase() + rest
+/// "5 s", "0.25 s".
+pub fn seconds(ms: f64) -> String {
+    format!("{} s", ms / 1_000.0)
 }

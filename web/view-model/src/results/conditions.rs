@@ -65,6 +65,12 @@ pub fn build_name(build: &str) -> String {
     }
 }
 
+/// "build 5f3a in Firefox 140".
+pub fn software(build: &str, user_agent: &str) -> String {
+    let browser = browser_name(user_agent).map(|name| format!(" in {name}"));
+    build_name(build) + &browser.unwrap_or_default()
+}
+
 /// The browser and its major version, such as "Firefox 140", from its `User-Agent`.
 pub fn browser_name(user_agent: &str) -> Option<String> {
     // Each of these also claims to be the ones after it.

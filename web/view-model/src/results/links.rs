@@ -172,8 +172,18 @@ impl LinkChange {
     pub(super) fn details(&self) -> Vec<String> {
         let mut sentences = Vec::new();
         if self.sides.len() > 2 {
-            let sides = Vec::from_iter(self.sides.iter().map(|side| nodes(side)));
-            sentences.push(format!("The parts are {}.", sides.join("; ")));
+            let (alone, groups): (Vec<_>, Vec<_>) =
+                self.sides.iter().partition(|side| side.len() == 1);
+            let together = groups
+                .into_iter()
+                .map(|side| format!("{} could reach only each other.", subject(side)));
+            sentences.extend(together);
+            let mut alone = Vec::from_iter(alone.into_iter().map(|side| side[0]));
+            alone.sort_unstable();
+            sentences.extend(
+                (!alone.is_empty())
+                    .then(|| format!("{} could reach no other node.", subject(&alone))),
+            );
         }
         if !self.sides.is_empty() && !self.rejoined.is_empty() {
             sentences.push(format!("That also reconnected {}.", nodes(&self.rejoined)));

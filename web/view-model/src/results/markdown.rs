@@ -20,7 +20,13 @@ pub fn markdown(rows: &[Row], facts: &[(&str, String)], time: FormatTime) -> Str
     if dropped > 0 {
         _ = writeln!(text, "- Rows that the list has dropped: {dropped}");
     }
-    text.push_str("\n| No. | Time | What happened | What followed |\n|--:|---|---|---|\n");
+    text + &table(rows, &time)
+}
+
+/// The table alone, after an empty line.
+pub(crate) fn table(rows: &[Row], time: &dyn Fn(f64) -> String) -> String {
+    let mut text =
+        "\n| No. | Time | What happened | What followed |\n|--:|---|---|---|\n".to_owned();
     for row in rows {
         let words = RowText::new(row);
         let subject = words.subject.as_deref().map(|it| code(it) + " ");
@@ -38,7 +44,7 @@ pub fn markdown(rows: &[Row], facts: &[(&str, String)], time: FormatTime) -> Str
 }
 
 /// Text in which no character has a meaning for Markdown or HTML.
-fn escaped(text: &str) -> String {
+pub(crate) fn escaped(text: &str) -> String {
     let mut result = String::new();
     for character in text.chars() {
         match character {

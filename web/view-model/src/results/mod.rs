@@ -92,6 +92,8 @@ pub struct Results {
     since_ms: f64,
     /// When the tab joined the cluster, or the visitor last cleared the list.
     began_ms: f64,
+    /// Whether `began_ms` is the latter.
+    was_cleared: bool,
     /// From when on the rows must be made again.
     changed_ms: f64,
     /// The rows that [`Self::update`] has taken back. A row that is made again gets its old id.
@@ -110,6 +112,7 @@ impl Results {
             settings,
             since_ms: f64::INFINITY,
             began_ms: 0.0,
+            was_cleared: false,
             changed_ms: f64::INFINITY,
             taken_back: Vec::new(),
             last_id: RowId::default(),
@@ -131,9 +134,28 @@ impl Results {
         &self.rows
     }
 
+    /// The rows without anything that came after a moment.
+    pub fn rows_until(&self, to_ms: f64, history: &History) -> Vec<Row> {
+        let mut rows = self.rows[..self.rows.partition_point(|row| row.at_ms <= to_ms)].to_vec();
+        for row in &mut rows {
+            row.effects.retain(|(at_ms, _)| *at_ms <= to_ms);
+            row.downtime.outages.retain(|outage| outage.to_ms <= to_ms);
+        }
+        let mut writes = history.writes.clone();
+        writes.rewind(to_ms);
+        let without_majority = self.row_without_majority(history, &self.reports, to_ms);
+        downtime::update(&mut rows, &writes, without_majority);
+        rows
+    }
+
     /// From when on the list shows what has happened. A link repeats the actions of the same time.
     pub fn began_ms(&self) -> f64 {
         self.began_ms
+    }
+
+    /// When the visitor last cleared the list. The timeline leaves out what was before, because no row explains it.
+    pub fn cleared_ms(&self) -> Option<f64> {
+        self.was_cleared.then_some(self.began_ms)
     }
 
     /// Whether an input only repeats the settings in force, or the fact that a series of faults runs or doesn't run.
@@ -167,10 +189,11 @@ impl Results {
                 self.reports.retain(|report| report.at_ms <= at_ms);
                 self.settings = Some(settings);
                 self.since_ms = self.since_ms.min(at_ms);
+                self.began_ms = self.began_ms.min(at_ms);
                 self.changed_ms = self.changed_ms.min(at_ms);
             }
             Input::Clear => {
-                self.began_ms = at_ms;
+                (self.began_ms, self.was_cleared) = (at_ms, true);
                 let ends_ms = self.rows.iter().map(|row| row.last_ms().next_up());
                 self.since_ms = ends_ms.fold(self.since_ms, f64::max);
                 // The visitor must still learn what becomes of these.

@@ -603,7 +603,7 @@ fn value(setting: &Setting, settings: &Settings) -> String {
 }
 
 /// The settings whose values in force differ. A time that counts ticks hasn't changed just because the tick has.
-pub(super) fn changed_settings(before: &Settings, after: &Settings) -> Vec<&'static Setting> {
+pub(crate) fn changed_settings(before: &Settings, after: &Settings) -> Vec<&'static Setting> {
     let differs = |setting: &&Setting| match setting.name {
         name if name == "rules" || name.ends_with("_ticks") => {
             setting.get(before) != setting.get(after)

@@ -24,6 +24,14 @@ pub const MS: Units = &[
     ("milliseconds", 1.0),
     ("min", 6e4),
 ];
+pub const SECONDS: Units = &[
+    ("s", 1.0),
+    ("sec", 1.0),
+    ("second", 1.0),
+    ("seconds", 1.0),
+    ("ms", 1e-3),
+    ("min", 60.0),
+];
 pub const BYTES: Units = &[
     ("b", 1.0),
     ("byte", 1.0),

@@ -82,6 +82,21 @@ impl Span {
         }
     }
 
+    /// The same span without the time before a moment, as long as the least time stays in view.
+    pub fn since(self, at_ms: f64) -> Self {
+        let from_ms = self.from_ms.max(at_ms.min(self.to_ms - LEAST_MS));
+        Self { from_ms, ..self }
+    }
+
+    /// A span of the same length with a moment in its middle, or else as close to that as `now_ms` allows.
+    pub fn around(self, at_ms: f64, now_ms: f64) -> Self {
+        let to_ms = now_ms.min(at_ms + self.length_ms() / 2.0);
+        Self {
+            from_ms: to_ms - self.length_ms(),
+            to_ms,
+        }
+    }
+
     pub fn length_ms(self) -> f64 {
         (self.to_ms - self.from_ms).max(1.0)
     }

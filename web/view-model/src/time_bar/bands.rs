@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use serde::{Deserialize, Serialize};
+
 use super::axis::Span;
 use crate::history::History;
 use crate::history::lanes::Known;
@@ -13,8 +15,9 @@ use model::{NodeStatus, Role, State};
 const NARROW: f64 = 0.2;
 /// Marks of a row that are closer than this, in percent of the width, are drawn as one.
 const NEAR: f64 = 1.2;
-/// The state of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+
+/// The state of a node. Kept runs store it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Phase {
     Leads {
         term: u64,
@@ -67,7 +70,7 @@ impl Phase {
 }
 
 /// A time during which something stayed the same, in Unix milliseconds.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Stretch<T> {
     pub what: T,
     pub from_ms: f64,

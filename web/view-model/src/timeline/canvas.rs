@@ -13,6 +13,7 @@ pub struct Colour(&'static str, pub &'static str);
 pub const SURFACE: Colour = Colour("surface", "#ffffff");
 pub const TEXT: Colour = Colour("text", "#141a24");
 pub const MUTED: Colour = Colour("muted", "#556072");
+pub const TINT: Colour = Colour("tint", "#eef1f6");
 pub const GRID: Colour = Colour("line", "#d9dfe8");
 pub const ACCENT: Colour = Colour("accent", "#1757d6");
 pub const LEADER: Colour = Colour("leader", "#1757d6");
@@ -28,6 +29,9 @@ pub const BAD: Colour = Colour("bad", "#b3231c");
 pub const BAD_FILL: Colour = Colour("bad-fill", "#fde7e5");
 
 pub const FONT_SIZE: f64 = 12.0;
+/// Attributes for a [group](Canvas::group).
+pub const BOLD: &str = r#"font-weight="600""#;
+pub const PALE: &str = r#"opacity=".35""#;
 
 /// A little more than the usual fonts need.
 pub fn text_width(text: &str) -> f64 {
@@ -57,6 +61,13 @@ impl Canvas {
         _ = write!(self.0, "<g {attributes}>");
         draw(self);
         self.0 += "</g>";
+    }
+
+    /// Adds another drawing, with its top at this height.
+    pub fn place(&mut self, y: f64, svg: &str) {
+        self.group(&format!(r#"transform="translate(0 {y})""#), |canvas| {
+            canvas.0 += svg
+        });
     }
 
     pub fn rect(

@@ -1,30 +1,51 @@
 //! Each node's lane: its role, and the faults of its links and its disk.
 
+use serde::{Deserialize, Serialize};
+
 use crate::history::History;
+use crate::map::impairment::ImpairmentKind;
 use crate::text::node_names::nodes;
 use crate::time_bar::axis::Span;
 use crate::time_bar::bands::{self, Phase, Stretch};
 use model::recording::point::Ending;
 use model::{DiskFaultKind, FaultyLink, Flapping, LinkFault};
 
-#[derive(Clone, Debug, PartialEq)]
+/// Kept runs store it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Lane {
     pub id: u64,
     pub phases: Vec<Stretch<Phase>>,
-    pub faults: Vec<Stretch<Fault>>,
+    pub link_faults: Vec<Stretch<Fault>>,
+    pub disk_faults: Vec<Stretch<Fault>>,
     /// Why the node was down, for each phase that begins at one of these times.
     endings: Vec<(f64, Ending)>,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Fault {
-    /// A few words, such as "cut off, slow disk".
+    /// A few words, such as "cut off" or "slow disk".
     pub words: String,
-    /// When its links are down, if flapping in one rhythm is all that is wrong with the node.
+    /// When its links are down, if flapping in one rhythm is all that is wrong with them.
     pub flapping: Option<Flapping>,
 }
 
+/// A strip below a node's role, for one kind of fault.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Track {
+    Links,
+    Disk,
+}
+
 impl Lane {
+    /// The kinds of faults that the node had. Each has its own track, so that none hides another.
+    pub fn tracks(&self) -> impl Iterator<Item = (Track, &[Stretch<Fault>])> {
+        let all = [
+            (Track::Links, &self.link_faults[..]),
+            (Track::Disk, &self.disk_faults),
+        ];
+        all.into_iter().filter(|(_, faults)| !faults.is_empty())
+    }
+
     /// The words on a phase, from the longest to the shortest. The drawing takes the first that fit.
     pub fn labels(&self, phase: &Stretch<Phase>) -> Vec<String> {
         let ending = self.endings.iter().find(|(ms, _)| *ms == phase.from_ms);
@@ -59,15 +80,20 @@ pub fn lanes(history: &History, span: Span) -> Vec<Lane> {
         // A sample can show a node as down a moment before its end is recorded.
         let ending =
             |phase: &Stretch<Phase>| (phase.from_ms, history.ending(id, phase.to_ms.next_down()));
-        let faults = states.iter().map(|state| Stretch {
-            what: state.what.of_node(id),
-            from_ms: state.from_ms,
-            to_ms: state.to_ms,
-        });
+        let faults = |of: fn(&Faults, u64) -> Option<Fault>| {
+            Stretch::joined(states.iter().filter_map(|state| {
+                Some(Stretch {
+                    what: of(&state.what, id)?,
+                    from_ms: state.from_ms,
+                    to_ms: state.to_ms,
+                })
+            }))
+        };
         Lane {
             id,
             endings: down.map(ending).collect(),
-            faults: Stretch::joined(faults.filter(|fault| !fault.what.words.is_empty())),
+            link_faults: faults(Faults::of_links),
+            disk_faults: faults(Faults::of_disk),
             phases,
         }
     };
@@ -113,32 +139,36 @@ fn fault_states(history: &History, span: Span) -> Vec<Stretch<Faults>> {
 }
 
 impl Faults {
-    fn of_node(&self, id: u64) -> Fault {
-        let disk = self.disks.iter().find(|(node, _)| *node == id);
-        let disk = disk.map(|(_, kind)| match kind {
+    fn of_disk(&self, id: u64) -> Option<Fault> {
+        let words = match self.disks.iter().find(|(node, _)| *node == id)?.1 {
             DiskFaultKind::Hung => "hanging disk",
             DiskFaultKind::Full => "full disk",
             DiskFaultKind::Slow => "slow disk",
             DiskFaultKind::FailsNext => "failing disk",
-        });
+        };
+        Some(Fault {
+            words: words.to_owned(),
+            flapping: None,
+        })
+    }
+
+    fn of_links(&self, id: u64) -> Option<Fault> {
         // If all links of a node are faulty, only its lane shows them. Any other faulty link is shown at both ends.
         let mut peers = self.peers(id);
         peers.retain(|peer| self.is_hub(id) || !self.is_hub(*peer));
         let is_shown =
             |link: &&FaultyLink| other_end(link, id).is_some_and(|peer| peers.contains(&peer));
         let faults = Vec::from_iter(self.links.iter().filter(is_shown).map(|link| link.fault));
-        let links = (!peers.is_empty()).then(|| link_words(&faults, &peers, self.is_hub(id)));
-        let flapping = faults.first().and_then(|fault| fault.flapping);
+        let flapping = faults.first()?.flapping;
         let is_all = |flapping: &Flapping| {
-            disk.is_none()
-                && faults
-                    .iter()
-                    .all(|fault| *fault == LinkFault::flapping(*flapping))
+            faults
+                .iter()
+                .all(|fault| *fault == LinkFault::flapping(*flapping))
         };
-        Fault {
-            words: Vec::from_iter(links.as_deref().into_iter().chain(disk)).join(", "),
+        Some(Fault {
+            words: link_words(&faults, &peers, self.is_hub(id)),
             flapping: flapping.filter(is_all),
-        }
+        })
     }
 
     /// Whether all links of a node are faulty. In a pair, that says nothing about either node.
@@ -161,6 +191,11 @@ impl Faults {
 fn link_words(faults: &[LinkFault], peers: &[u64], are_all_peers: bool) -> String {
     let kind = if faults.iter().all(LinkFault::flaps) {
         "flapping"
+    } else if faults
+        .iter()
+        .all(|fault| ImpairmentKind::from_fault(fault) == ImpairmentKind::Slow)
+    {
+        "slow"
     } else if !faults.iter().all(LinkFault::is_cut) {
         "faulty"
     } else if faults.len() < 2 * peers.len() {

@@ -1,14 +1,16 @@
 //! The timeline: the writes, the downtime, each node's role and faults, and the rows of the list, on one time axis.
 //!
 //! [`Timeline`] says what is true of a span of time. [`layout`] places that in a given size, and [`svg`] draws it. The page and
-//! the saved picture ([`report`]) show the same drawing.
+//! the saved picture ([`report`]) show the same drawing. `stack` draws several timelines one above the other.
 
-mod canvas;
+pub(crate) mod canvas;
 mod dots;
 pub mod lanes;
 pub mod layout;
+mod legend;
 pub mod marks;
 pub mod report;
+pub(crate) mod stack;
 pub mod svg;
 
 use self::lanes::Lane;
@@ -21,7 +23,7 @@ use crate::time_bar::axis::Span;
 use crate::time_bar::bands::Phase;
 
 /// Shorter stalls in one picture aren't worth a sentence, in milliseconds.
-const STALLED_MIN_MS: f64 = 1_000.0;
+pub const STALLED_MIN_MS: f64 = 1_000.0;
 
 pub struct Timeline<'a> {
     pub span: Span,

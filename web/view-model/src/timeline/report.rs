@@ -1,7 +1,7 @@
 //! The timeline as a picture that stands alone: with its date, its settings, and the rows of the list.
 
 use super::Timeline;
-use super::canvas::{self, Anchor, Canvas, Colour, FONT_SIZE, text_width};
+use super::canvas::{self, Anchor, BOLD, Canvas, Colour, FONT_SIZE, text_width};
 use super::layout::LINE;
 use super::marks::{MARK_SIZE, Mark};
 use super::svg;
@@ -12,56 +12,92 @@ use crate::results::words::RowText;
 use crate::text::figures::count;
 use crate::text::time::FormatTime;
 
-const WIDTH: f64 = 1_000.0;
+pub(crate) const WIDTH: f64 = 1_000.0;
 const MARGIN: f64 = 20.0;
 /// The height of the drawing without its lanes, and what each lane adds.
 const PLOT_HEIGHT: f64 = 340.0;
-const LANE_HEIGHT: f64 = 40.0;
+pub(crate) const LANE_HEIGHT: f64 = 40.0;
 /// Where a row's time and its words begin.
 const TIME_X: f64 = 34.0;
 const WORDS_X: f64 = 104.0;
-const BOLD: &str = r#"font-weight="600""#;
 
 /// The text of an SVG file. The sentences of `about` stand below its title.
 pub fn svg_file(timeline: &Timeline, rows: &[Row], about: &[String], time: FormatTime) -> String {
-    let mut canvas = Canvas::default();
-    canvas.group(&format!(r#"{BOLD} font-size="16""#), |canvas| {
-        canvas.text(
-            (0.0, 8.0),
-            Anchor::Start,
-            canvas::TEXT,
-            "Timeline of a Raft cluster",
-        );
-    });
-    let mut y = 2.0 * LINE;
+    let mut report = Report::new("Timeline of a Raft cluster");
     for sentence in about.iter().chain([&timeline.description()]) {
-        paragraph(&mut canvas, 0.0, &mut y, canvas::MUTED, sentence);
+        report.paragraph(canvas::MUTED, sentence);
     }
     let height = PLOT_HEIGHT + LANE_HEIGHT * timeline.lanes.len() as f64;
     let drawing = svg::draw(timeline, (WIDTH, height), None, time);
-    canvas.group(&format!(r#"transform="translate(0 {y})""#), |canvas| {
-        canvas.0 += &drawing.svg
-    });
-    y += drawing.layout.height + 1.5 * LINE;
-    let dropped = dropped_count(rows) as u64;
-    if dropped > 0 {
-        let rows = count(dropped, "older row", "older rows");
-        let note = format!("The list has dropped {rows}, because it keeps at most {ROWS_MAX}.");
-        paragraph(&mut canvas, 0.0, &mut y, canvas::MUTED, &note);
-        y += 9.0;
-    }
-    for row in rows.iter().filter(|row| row.at_ms <= timeline.span.to_ms) {
-        draw_row(&mut canvas, row, &mut y, time);
-    }
-    let (width, height) = (WIDTH + 2.0 * MARGIN, (y + MARGIN + LINE).ceil());
-    format!(
-        r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}" font-family="Arial, Helvetica, 'Liberation Sans', sans-serif" font-size="{FONT_SIZE}"><rect width="{width}" height="{height}" fill="{}"/><g transform="translate({MARGIN} {MARGIN})">{}</g></svg>"#,
-        canvas::SURFACE.1,
-        canvas.0
-    )
+    report.drawing(&drawing.svg, drawing.layout.height);
+    report.y += LINE / 2.0;
+    report.rows(
+        &rows[..rows.partition_point(|row| row.at_ms <= timeline.span.to_ms)],
+        &time,
+    );
+    report.finish()
 }
 
-fn draw_row(canvas: &mut Canvas, row: &Row, y: &mut f64, time: FormatTime) {
+/// A picture that is filled from its top.
+pub(crate) struct Report {
+    pub canvas: Canvas,
+    /// The middle of the next line of text.
+    pub y: f64,
+}
+
+impl Report {
+    pub fn new(title: &str) -> Self {
+        let mut canvas = Canvas::default();
+        canvas.group(&format!(r#"{BOLD} font-size="16""#), |canvas| {
+            canvas.text((0.0, 8.0), Anchor::Start, canvas::TEXT, title);
+        });
+        Self {
+            canvas,
+            y: 2.0 * LINE,
+        }
+    }
+
+    pub fn heading(&mut self, text: &str) {
+        self.y += LINE / 2.0;
+        self.canvas.group(BOLD, |canvas| {
+            paragraph(canvas, 0.0, &mut self.y, canvas::TEXT, text)
+        });
+    }
+
+    pub fn paragraph(&mut self, colour: Colour, text: &str) {
+        paragraph(&mut self.canvas, 0.0, &mut self.y, colour, text);
+    }
+
+    pub fn drawing(&mut self, svg: &str, height: f64) {
+        self.canvas.place(self.y, svg);
+        self.y += height + LINE;
+    }
+
+    pub fn rows(&mut self, rows: &[Row], time: &dyn Fn(f64) -> String) {
+        let dropped = dropped_count(rows) as u64;
+        if dropped > 0 {
+            let rows = count(dropped, "older row", "older rows");
+            let note = format!("The list has dropped {rows}, because it keeps at most {ROWS_MAX}.");
+            self.paragraph(canvas::MUTED, &note);
+            self.y += 9.0;
+        }
+        for row in rows {
+            draw_row(&mut self.canvas, row, &mut self.y, time);
+        }
+    }
+
+    /// The text of the SVG file.
+    pub fn finish(self) -> String {
+        let (width, height) = (WIDTH + 2.0 * MARGIN, (self.y + MARGIN + LINE).ceil());
+        format!(
+            r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}" font-family="Arial, Helvetica, 'Liberation Sans', sans-serif" font-size="{FONT_SIZE}"><rect width="{width}" height="{height}" fill="{}"/><g transform="translate({MARGIN} {MARGIN})">{}</g></svg>"#,
+            canvas::SURFACE.1,
+            self.canvas.0
+        )
+    }
+}
+
+fn draw_row(canvas: &mut Canvas, row: &Row, y: &mut f64, time: &dyn Fn(f64) -> String) {
     let (text, number) = (RowText::new(row), row.number.to_string());
     let width = MARK_SIZE.max(text_width(&number) + 8.0);
     svg::draw_badge(

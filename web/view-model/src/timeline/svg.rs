@@ -3,10 +3,11 @@
 use std::ops::Range;
 
 use super::Timeline;
-use super::canvas::{self, Anchor, Canvas, Colour, Taken, text_width};
+use super::canvas::{self, Anchor, BOLD, Canvas, Colour, PALE, Taken, text_width};
 use super::dots::Dots;
-use super::lanes::{Fault, Lane};
-use super::layout::{LINE, Layout};
+use super::lanes::{Fault, Lane, Track};
+use super::layout::{BAR, LANE_GAP, LEGEND_LINE, LINE, Layout};
+use super::legend;
 use super::marks::{self, MARK_SIZE, Placed, Tone};
 use crate::history::writes::Outage;
 use crate::results::row::RowId;
@@ -15,13 +16,8 @@ use crate::text::node_names::name;
 use crate::text::time::FormatTime;
 use crate::time_bar::bands::{Phase, Stretch};
 
-const PALE: &str = r#"opacity=".35""#;
-const BOLD: &str = r#"font-weight="600""#;
 /// Keeps a text readable among dots.
 const HALO: &str = r##"class="stroke-surface" stroke="#ffffff" stroke-width="3" stroke-linejoin="round" paint-order="stroke""##;
-/// The room for a legend's symbol, and between two entries.
-const SYMBOL: f64 = 18.0;
-const BETWEEN: f64 = 10.0;
 /// The distance between the lines of a hatching.
 const HATCH: f64 = 7.0;
 
@@ -39,24 +35,37 @@ pub fn draw(
     chosen: Option<RowId>,
     time: FormatTime,
 ) -> Drawing {
-    let legend = legend(timeline, size.0);
+    let legend = legend::lines(&[timeline], size.0);
     let layout = Layout::new(timeline, size, legend.len());
-    let marks = marks::place(&timeline.marks, &layout);
     let mut canvas = Canvas::default();
-    draw_shades(&mut canvas, &timeline.outages, &layout);
-    draw_unknown(&mut canvas, &timeline.unknown, &layout);
-    draw_axes(&mut canvas, &layout, timeline.zero_ms, time);
-    draw_lines(&mut canvas, &marks, chosen, &layout);
-    draw_writes(&mut canvas, timeline, &layout);
-    draw_downtimes(&mut canvas, &timeline.outages, &layout);
-    for (number, lane) in timeline.lanes.iter().enumerate() {
-        let y = layout.lanes.start + number as f64 * layout.pitch;
-        draw_lane(&mut canvas, lane, y, &layout);
-    }
-    draw_marks(&mut canvas, &marks, chosen, &layout);
-    draw_legend(&mut canvas, &legend, &layout);
+    let marks = draw_plot(&mut canvas, timeline, &layout, chosen, &time);
+    legend::draw(&mut canvas, &legend, layout.lanes.end + LEGEND_LINE);
     let svg = canvas.0;
     Drawing { svg, layout, marks }
+}
+
+/// Draws everything but the legend, and returns where the marks are.
+pub(super) fn draw_plot(
+    canvas: &mut Canvas,
+    timeline: &Timeline,
+    layout: &Layout,
+    chosen: Option<RowId>,
+    time: &dyn Fn(f64) -> String,
+) -> Vec<Placed> {
+    let marks = marks::place(&timeline.marks, layout);
+    draw_shades(canvas, &timeline.outages, layout);
+    draw_unknown(canvas, &timeline.unknown, layout);
+    draw_axes(canvas, layout, timeline.zero_ms, time);
+    draw_lines(canvas, &marks, chosen, layout);
+    draw_writes(canvas, timeline, layout);
+    draw_downtimes(canvas, &timeline.outages, layout);
+    let mut y = layout.lanes.start;
+    for lane in &timeline.lanes {
+        draw_lane(canvas, lane, y, layout);
+        y += layout.role_height + lane.tracks().count() as f64 * layout.track_height + LANE_GAP;
+    }
+    draw_marks(canvas, &marks, chosen, layout);
+    marks
 }
 
 /// The horizontal positions of a time, which is drawn at least this wide.
@@ -98,7 +107,7 @@ fn draw_unknown(canvas: &mut Canvas, unknown: &[(f64, f64)], layout: &Layout) {
 }
 
 /// Diagonal lines differ from both health and downtime, also without colours.
-fn draw_hatched(canvas: &mut Canvas, x: Range<f64>, y: Range<f64>) {
+pub(super) fn draw_hatched(canvas: &mut Canvas, x: Range<f64>, y: Range<f64>) {
     canvas.rect(x.clone(), y.clone(), 0.0, canvas::SURFACE);
     let (height, mut path) = (y.end - y.start, String::new());
     // Each line rises from a point on the bottom edge, and is cut off at the sides.
@@ -137,7 +146,7 @@ fn draw_downtimes(canvas: &mut Canvas, outages: &[Outage], layout: &Layout) {
     );
 }
 
-fn draw_axes(canvas: &mut Canvas, layout: &Layout, zero_ms: f64, time: FormatTime) {
+fn draw_axes(canvas: &mut Canvas, layout: &Layout, zero_ms: f64, time: &dyn Fn(f64) -> String) {
     let Range {
         start: left,
         end: right,
@@ -152,7 +161,8 @@ fn draw_axes(canvas: &mut Canvas, layout: &Layout, zero_ms: f64, time: FormatTim
         canvas.text((left - 7.0, y), Anchor::End, canvas::MUTED, &label);
     }
     let ticks = layout.span.ticks(zero_ms);
-    let has_fractions = ticks.iter().any(|at_ms| at_ms % 1_000.0 != 0.0);
+    // Only times of day leave out their milliseconds.
+    let has_fractions = zero_ms == 0.0 && ticks.iter().any(|at_ms| at_ms % 1_000.0 != 0.0);
     let (y, mut taken) = (layout.lanes.end, Taken::default());
     for at_ms in ticks {
         let (x, mut label) = (layout.x(at_ms), time(at_ms));
@@ -177,7 +187,7 @@ fn draw_writes(canvas: &mut Canvas, timeline: &Timeline, layout: &Layout) {
 }
 
 /// The colour of a phase and of the words on it, and its name in the legend.
-fn look(phase: Phase) -> (Colour, Colour, &'static str) {
+pub(super) fn look(phase: Phase) -> (Colour, Colour, &'static str) {
     match phase {
         Phase::Leads { .. } => (canvas::LEADER, canvas::ON_DARK, "leader and its term"),
         Phase::Runs => (canvas::GRID, canvas::TEXT, "follower"),
@@ -190,7 +200,13 @@ fn look(phase: Phase) -> (Colour, Colour, &'static str) {
 }
 
 /// Draws a phase. Those that are often too short for words also have a pattern, so that they differ without colours.
-fn draw_phase(canvas: &mut Canvas, phase: Phase, x: Range<f64>, y: Range<f64>, has_words: bool) {
+pub(super) fn draw_phase(
+    canvas: &mut Canvas,
+    phase: Phase,
+    x: Range<f64>,
+    y: Range<f64>,
+    has_words: bool,
+) {
     let (colour, ink, _) = look(phase);
     canvas.rect(x.clone(), y.clone(), 0.0, colour);
     let (left, right) = (x.start + 0.5, x.end - 0.5);
@@ -247,35 +263,64 @@ fn draw_lane(canvas: &mut Canvas, lane: &Lane, top: f64, layout: &Layout) {
                 );
             }
         }
-        let below = bottom + 1.0..bottom + 1.0 + layout.fault_height;
-        let mut taken = Taken::default();
-        for fault in &lane.faults {
-            let x = extent(layout, fault.from_ms, fault.to_ms, 2.0);
-            draw_fault(canvas, fault, below.start..below.start + 3.0, layout);
-            let middle = x.start + text_width(&fault.what.words) / 2.0;
-            if layout.fault_height > 3.0
-                && let Some(x) = taken.take(middle, &fault.what.words, &layout.axis)
-            {
-                canvas.text(
-                    (x, below.start + 9.0),
-                    Anchor::Middle,
-                    canvas::BAD,
-                    &fault.what.words,
-                );
-            }
+        for (number, (track, faults)) in lane.tracks().enumerate() {
+            draw_track(
+                canvas,
+                track,
+                faults,
+                bottom + number as f64 * layout.track_height,
+                layout,
+            );
         }
     });
 }
 
-/// The bar of a flapping link is pale while the link is up, if there is room to tell the two apart.
-fn draw_fault(canvas: &mut Canvas, fault: &Stretch<Fault>, y: Range<f64>, layout: &Layout) {
-    let bar = |canvas: &mut Canvas, (from_ms, to_ms)| {
+/// Each fault hangs from the node's role: a bar, and below it a few words if there is room.
+fn draw_track(
+    canvas: &mut Canvas,
+    track: Track,
+    faults: &[Stretch<Fault>],
+    top: f64,
+    layout: &Layout,
+) {
+    for fault in faults {
+        let x = extent(layout, fault.from_ms, fault.to_ms, 2.0);
+        canvas.rect(x, top..top + layout.track_height, 0.0, canvas::TINT);
+        draw_fault(canvas, track, fault, top, layout);
+    }
+    let mut taken = Taken::default();
+    for fault in faults.iter().filter(|_| layout.track_height > BAR) {
+        let words = &fault.what.words;
+        let middle = layout.x(fault.from_ms) + 2.0 + text_width(words) / 2.0;
+        if let Some(x) = taken.take(middle, words, &layout.axis) {
+            canvas.text((x, top + BAR + 6.0), Anchor::Middle, canvas::BAD, words);
+        }
+    }
+}
+
+/// The bar of a disk is hollow, so that it differs without colours.
+pub(super) fn draw_bar(canvas: &mut Canvas, track: Track, x: Range<f64>, top: f64) {
+    canvas.rect(x.clone(), top..top + BAR, 0.0, canvas::BAD);
+    if track == Track::Disk {
         canvas.rect(
-            extent(layout, from_ms, to_ms, 2.0),
-            y.clone(),
+            x.start + 1.0..x.end - 1.0,
+            top + 1.0..top + BAR - 1.0,
             0.0,
-            canvas::BAD,
+            canvas::SURFACE,
         );
+    }
+}
+
+/// The bar of a flapping link is pale while the link is up, if there is room to tell the two apart.
+fn draw_fault(
+    canvas: &mut Canvas,
+    track: Track,
+    fault: &Stretch<Fault>,
+    top: f64,
+    layout: &Layout,
+) {
+    let bar = |canvas: &mut Canvas, (from_ms, to_ms)| {
+        draw_bar(canvas, track, extent(layout, from_ms, to_ms, 2.0), top)
     };
     let whole = (fault.from_ms, fault.to_ms);
     let pixel_ms = layout.span.length_ms() / layout.axis_width();
@@ -362,119 +407,6 @@ fn draw_marks(canvas: &mut Canvas, marks: &[Placed], chosen: Option<RowId>, layo
         if let Some((line, x)) = place {
             let y = layout.marks_y - MARK_SIZE / 2.0 - 1.0 - (line as f64 + 0.5) * LINE;
             canvas.text((x, y), Anchor::Middle, colour_of(placed.tone()), &label);
-        }
-    }
-}
-
-#[derive(Clone, Copy)]
-enum Symbol {
-    Dot,
-    Range,
-    Cross,
-    Shade,
-    Unknown,
-    Fault,
-    LinkUp,
-    Phase(Phase),
-}
-
-/// The lines of the legend. It has only what is in the picture.
-fn legend(timeline: &Timeline, width: f64) -> Vec<Vec<(Symbol, &'static str)>> {
-    let has_faults = timeline.lanes.iter().any(|lane| !lane.faults.is_empty());
-    let mut faults = timeline.lanes.iter().flat_map(|lane| &lane.faults);
-    let has_flapping = faults.any(|fault| fault.what.flapping.is_some());
-    let is_dense = timeline.acknowledged.len() as f64 > 2.0 * width;
-    let has_ranges = is_dense || timeline.acknowledged.iter().any(|group| group.writes > 1);
-    let others = [
-        (
-            !timeline.acknowledged.is_empty(),
-            Symbol::Dot,
-            "a write's start and latency",
-        ),
-        (has_ranges, Symbol::Range, "fastest to slowest of several"),
-        (
-            !timeline.failed.is_empty(),
-            Symbol::Cross,
-            "failed or no answer",
-        ),
-        (
-            !timeline.outages.is_empty(),
-            Symbol::Shade,
-            "no write was acknowledged",
-        ),
-        (
-            !timeline.unknown.is_empty(),
-            Symbol::Unknown,
-            "unknown: no writes, or a stalled tab",
-        ),
-        (has_faults, Symbol::Fault, "faulty link or disk"),
-        (has_flapping, Symbol::LinkUp, "flapping link is up"),
-    ];
-    let mut entries = Vec::from_iter(
-        others
-            .into_iter()
-            .filter_map(|(is_there, symbol, words)| is_there.then_some((symbol, words))),
-    );
-    let phases = [
-        Phase::Leads { term: 0 },
-        Phase::Runs,
-        Phase::Asks { term: 0 },
-        Phase::PreVotes,
-        Phase::Learns,
-        Phase::Paused,
-        Phase::Stopped,
-    ];
-    for phase in phases {
-        let mut drawn = timeline.lanes.iter().flat_map(|lane| &lane.phases);
-        if drawn.any(|stretch| look(stretch.what).2 == look(phase).2) {
-            entries.push((Symbol::Phase(phase), look(phase).2));
-        }
-    }
-    let (mut lines, mut x) = (vec![Vec::new()], 0.0);
-    for (symbol, words) in entries {
-        let entry_width = SYMBOL + text_width(words);
-        if x + entry_width > width {
-            lines.push(Vec::new());
-            x = 0.0;
-        }
-        lines
-            .last_mut()
-            .into_iter()
-            .for_each(|line| line.push((symbol, words)));
-        x += entry_width + BETWEEN;
-    }
-    lines
-}
-
-fn draw_legend(canvas: &mut Canvas, lines: &[Vec<(Symbol, &str)>], layout: &Layout) {
-    for (number, line) in lines.iter().enumerate() {
-        let y = layout.lanes.end + (number as f64 + 1.5) * (LINE + 3.0) + 1.0;
-        let mut x = 0.0;
-        for &(symbol, words) in line {
-            let (across, down) = (x..x + 13.0, y - 5.0..y + 5.0);
-            match symbol {
-                Symbol::Dot => canvas.stroke(&format!("M{} {y}h0", x + 8.0), 4.0, canvas::ACCENT),
-                Symbol::Range => canvas.group(PALE, |canvas| {
-                    canvas.rect(x + 6.0..x + 11.0, down, 0.0, canvas::ACCENT);
-                }),
-                Symbol::Cross => canvas.stroke(
-                    &format!("M{} {}l6 6m0-6l-6 6", x + 5.0, y - 3.0),
-                    1.5,
-                    canvas::BAD,
-                ),
-                Symbol::Shade => {
-                    canvas.rect(across.clone(), down, 0.0, canvas::BAD_FILL);
-                    canvas.rect(across, y + 3.0..y + 5.0, 0.0, canvas::BAD);
-                }
-                Symbol::Unknown => draw_hatched(canvas, across, down),
-                Symbol::Fault => canvas.rect(across, y - 1.5..y + 1.5, 0.0, canvas::BAD),
-                Symbol::LinkUp => canvas.group(PALE, |canvas| {
-                    canvas.rect(across, y - 1.5..y + 1.5, 0.0, canvas::BAD)
-                }),
-                Symbol::Phase(phase) => draw_phase(canvas, phase, across, down, false),
-            }
-            canvas.text((x + SYMBOL - 1.0, y), Anchor::Start, canvas::MUTED, words);
-            x += SYMBOL + text_width(words) + BETWEEN;
         }
     }
 }

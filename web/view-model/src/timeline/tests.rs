@@ -57,7 +57,7 @@ fn fault_words(links: &[FaultyLink]) -> Vec<String> {
     let lanes = lanes::lanes(&history, MINUTE).into_iter();
     lanes
         .map(|lane| {
-            lane.faults
+            lane.link_faults
                 .into_iter()
                 .map(|fault| fault.what.words)
                 .collect()
@@ -265,4 +265,33 @@ fn a_starved_tab_says_so_and_shades_nothing() {
         timeline.remark(),
         "For 3.00 s, nothing was measured, because the writing tab was too busy or frozen."
     );
+}
+
+#[test]
+fn two_faults_of_a_node_both_show_and_touch_only_its_lane() {
+    let (mut history, mut status) = (History::default(), led(1, 1));
+    status.nodes[1].disk_fault = model::DiskFault::delay(200.0);
+    history.record(
+        0.0,
+        &status,
+        &FaultyLink::around(2, &[1, 2, 3], LinkFault::CUT),
+    );
+    let svg = format!("<svg>{}</svg>", draw(&history, MINUTE, (370.0, 200.0)).svg);
+    assert!(svg.contains(">cut off<") && svg.contains(">slow disk<"));
+    let document = roxmltree::Document::parse(&svg).unwrap();
+    let extent = |id| {
+        let lane = document
+            .descendants()
+            .find(|it| it.attribute("data-lane") == Some(id));
+        let rects = lane
+            .unwrap()
+            .descendants()
+            .filter(|it| it.has_tag_name("rect"));
+        rects.fold((f64::INFINITY, 0.0_f64), |(top, bottom), rect| {
+            let [y, height] =
+                ["y", "height"].map(|it| rect.attribute(it).unwrap().parse::<f64>().unwrap());
+            (top.min(y), bottom.max(y + height))
+        })
+    };
+    assert_eq!(extent("3").0 - extent("2").1, layout::LANE_GAP);
 }

@@ -1,16 +1,23 @@
 //! Chooses the real nodes for the roles that a plan's steps name.
 
+use serde::{Deserialize, Serialize};
+
 use super::Node;
 use crate::{FaultyLink, NodeStatus, Role, State, Status};
 
-/// The ids of the nodes that each step so far has named.
-#[derive(Debug, Default)]
+/// The ids of the nodes that each step so far has named. Kept runs store it.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Cast(Vec<Vec<u64>>);
 
 impl Cast {
     /// Records the nodes of the next step, even if it has none.
     pub fn push(&mut self, ids: Vec<u64>) {
         self.0.push(ids);
+    }
+
+    /// The node at a place of a step, once that step has been done.
+    pub fn id(&self, step: usize, place: usize) -> Option<u64> {
+        self.0.get(step)?.get(place).copied()
     }
 
     /// Returns a different node for each role.
@@ -29,10 +36,9 @@ impl Cast {
             let id = match *role {
                 Node::Follower => continue,
                 Node::Leader => leader(status).ok_or("The cluster has no leader.")?,
-                Node::OfStep { step, place } => {
-                    let id = self.0.get(step).and_then(|ids| ids.get(place));
-                    *id.ok_or("The step that it refers to has named no such node.")?
-                }
+                Node::OfStep { step, place } => self
+                    .id(step, place)
+                    .ok_or("The step that it refers to has named no such node.")?,
             };
             if ids.contains(&id) {
                 return Err(format!("In this run, node {id} has two of its roles."));

@@ -3,13 +3,16 @@
 //! A [`Plan`] is data: it has no place for a cluster's name, a URL, a key or code. Another run can elect another leader, so a
 //! step names a [`Node`] by its role.
 //!
-//! - [`text`] reads and writes the plan in a link. That is a stored format.
+//! - [`text`] reads and writes a plan, and [`link`] puts one or two into a URL. Both are stored formats.
 //! - [`cast`] chooses the real nodes for a step.
+//! - [`visit`] is what a tab remembers of an experiment across the reloads between its runs.
 
 pub mod cast;
+pub mod link;
 #[cfg(test)]
 mod tests;
 pub mod text;
+pub mod visit;
 
 use crate::experiments::write_rate::WriteRate;
 use crate::settings::Settings;
@@ -80,7 +83,7 @@ pub struct Ways {
     pub is_two_way: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Node {
     Leader,
     /// A running voter that isn't the leader.
@@ -97,7 +100,7 @@ pub enum Node {
 pub enum Progress {
     /// Nothing has run yet.
     Waiting,
-    /// The cluster is being repaired, and gets the plan's settings.
+    /// The run's new cluster is starting.
     Preparing,
     /// This many steps are done.
     Running(usize),
@@ -124,6 +127,16 @@ impl Action {
             Self::Nodes(_, nodes) => nodes.clone(),
             Self::Disk(node, _) => vec![*node],
             Self::Links(ways, _) => [&ways.from[..], &ways.to].concat(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// The same places, to change them.
+    pub fn nodes_mut(&mut self) -> Vec<&mut Node> {
+        match self {
+            Self::Nodes(_, nodes) => nodes.iter_mut().collect(),
+            Self::Disk(node, _) => vec![node],
+            Self::Links(ways, _) => ways.from.iter_mut().chain(&mut ways.to).collect(),
             _ => Vec::new(),
         }
     }
@@ -190,6 +203,12 @@ impl Ways {
 }
 
 impl Plan {
+    /// Whether *Keep writing* is on at any time.
+    pub fn has_writes(&self) -> bool {
+        let starts_writes = |step: &Step| matches!(step.action, Action::Writes(Some(_)));
+        self.writes.is_some() || self.steps.iter().any(starts_writes)
+    }
+
     /// # Errors
     /// Which limit the plan exceeds, as a sentence.
     pub fn check_limits(&self) -> Result<(), String> {
@@ -207,17 +226,5 @@ impl Plan {
             ));
         }
         Ok(())
-    }
-
-    /// The same plan with settings that the visitor has chosen. They hold from the start, and no step changes them.
-    pub fn with_fixed(&self, fixed: &Change) -> Self {
-        let mut plan = self.clone();
-        plan.settings = self.settings.changed(fixed).unwrap_or(plan.settings);
-        for step in &mut plan.steps {
-            if let Action::Configure(change) = &mut step.action {
-                *change = change.only(|name| !fixed.has(name));
-            }
-        }
-        plan
     }
 }

@@ -1,6 +1,8 @@
 use tabraft::sim::flapping::Flapping;
 
 use super::cast::Cast;
+use super::link::{Link, NAME_MAX, Named, query_and_fragment, run_name};
+use super::visit::{Queue, Visit};
 use super::*;
 use crate::settings::address::Address;
 use crate::settings::{Durability, Revive};
@@ -14,8 +16,16 @@ const VERSION_1: &str = "?begin#repeat=1/nodes=5,durability=relaxed,tick_ms=70,r
     /17:promote:step10/18:crash:leader,follower/19:restart:step12,step12.2/20:stop:leader/21:pause:follower/22:resume:step15\
     /23:wipe:step14/24:replace:step14/25:damage_wal:follower/26:damage_snapshot:follower/27:lead:follower/28:remove:leader&end";
 
+/// The same for a pair. The second name is "<b>Café & cure</b>".
+const VERSION_2: &str = "?begin#repeat=2/nodes=3,pre_vote=off,seconds=20/5:crash:leader/6:restart:step1\
+    /versus/name=PGI-Q2Fmw6kgJiBjdXJlPC9iPg/nodes=5,writes=1,seconds=9&end";
+
+fn open_link(link: &str) -> Result<Link, String> {
+    Link::of_address(&Address::read(link)).expect("the link has a plan")
+}
+
 fn open(link: &str) -> Result<Plan, String> {
-    Plan::of_address(&Address::read(link)).expect("the link has a plan")
+    Ok(open_link(link)?.plan(0).clone())
 }
 
 fn refusal(steps: &str) -> String {
@@ -104,7 +114,31 @@ fn a_link_of_version_1_keeps_its_meaning() {
         [0, 1, 21].map(|step| plan.steps[step].at_ms),
         [0, 1_500, 28_000]
     );
-    assert_eq!(plan.link().as_deref(), Ok(VERSION_1));
+    let text = Link::from(plan).write().unwrap();
+    assert_eq!(query_and_fragment(&text), VERSION_1);
+}
+
+#[test]
+fn a_link_of_version_2_keeps_its_meaning() {
+    let named = |plan, name: &str| Named {
+        plan: Plan::parse(plan).unwrap(),
+        name: name.to_owned(),
+    };
+    let pair = Link::Pair(Box::new([
+        named(
+            "1/pre_vote=off,seconds=20/5:crash:leader/6:restart:step1",
+            "",
+        ),
+        named("1/nodes=5,writes=1,seconds=9", "<b>Café & cure</b>"),
+    ]));
+    assert_eq!(query_and_fragment(&pair.write().unwrap()), VERSION_2);
+    assert_eq!(open_link(VERSION_2), Ok(pair));
+}
+
+#[test]
+fn a_name_is_one_short_line() {
+    assert_eq!(run_name(" a\n\u{0}b "), "a  b");
+    assert_eq!(run_name(&"é".repeat(999)).chars().count(), NAME_MAX);
 }
 
 /// A link leaves out the settings that have their defaults. If a default changes, version 1 must keep the one in this list.
@@ -172,7 +206,20 @@ fn a_link_with_anything_but_steps_is_refused() {
             "?room=abc#repeat=1/seconds=5",
             "can't have the parameter “room”",
         ),
-        ("#repeat=2/anything", "needs a newer version"),
+        ("#repeat=3/anything", "needs a newer version"),
+        ("#repeat=2/seconds=5", "lacks its second run"),
+        (
+            "#repeat=2/name=_w/seconds=5/versus/seconds=5",
+            "name of a run is damaged",
+        ),
+        (
+            "#repeat=2/seconds=5/versus/seconds=5/versus/seconds=5",
+            "is no step",
+        ),
+        (
+            "#repeat=2/seconds=5/1:crash:leader/versus/seconds=5/2:restart:step1",
+            "no earlier step",
+        ),
         ("#repeat=", "must begin with its version"),
         ("#repeat=1/nodes=3", "lacks the duration"),
         ("?begin#repeat=1/seconds=5/1:heal", "lost its end"),
@@ -185,7 +232,7 @@ fn a_link_with_anything_but_steps_is_refused() {
 
 #[test]
 fn a_link_has_limits() {
-    let with_steps = |count| Plan::parse(&format!("1/seconds=600{}", "/1:heal".repeat(count)));
+    let with_steps = |count| Link::parse(&format!("1/seconds=600{}", "/1:heal".repeat(count)));
     assert!(with_steps(STEPS_MAX).is_ok());
     assert_eq!(
         with_steps(STEPS_MAX + 1).unwrap_err(),
@@ -209,13 +256,38 @@ fn a_tab_that_changes_its_url_keeps_the_plan_in_the_fragment() {
 }
 
 #[test]
-fn no_step_changes_a_setting_that_the_visitor_has_fixed() {
-    let plan = Plan::parse("1/seconds=9/1:set:pre_vote=off,tick_ms=20").unwrap();
-    let fixed = plan.with_fixed(&Change::of(&[("pre_vote", "on")]));
-    assert_eq!(
-        fixed.write(),
-        "1/nodes=3,pre_vote=on,seconds=9/1:set:tick_ms=20"
-    );
+fn undo_always_leads_back_to_the_link() {
+    let mut visit = Visit::new("link");
+    (0..200).for_each(|number| visit.change(number.to_string()));
+    visit.undo();
+    assert_eq!(visit.steps, "198");
+    let mut presses = 0;
+    while visit.can_undo() {
+        visit.undo();
+        presses += 1;
+    }
+    assert_eq!((visit.steps.as_str(), presses), ("link", 49));
+}
+
+#[test]
+fn a_new_run_is_compared_with_the_baseline() {
+    let one = Queue::of_link(&open_link(VERSION_1).unwrap());
+    let mut visit = Visit::default();
+    visit.on_kept(1, &one, &[]);
+    assert_eq!((visit.experiment, visit.ticked.len()), (Some(1), 0));
+    visit.on_kept(2, &one, &[1]);
+    assert_eq!(visit.ticked, [1, 2]);
+    visit.toggle(1);
+    visit.on_kept(3, &one, &[1, 2]);
+    assert_eq!(visit.ticked, [2, 3]);
+    visit.toggle(1);
+    assert_eq!(visit.ticked, [1, 2]);
+
+    // The runs of a pair are compared with each other.
+    let pair = Queue::of_link(&open_link(VERSION_2).unwrap());
+    visit.on_kept(4, &pair, &[1, 2, 3]);
+    visit.on_kept(5, &pair.next().unwrap(), &[1, 2, 3, 4]);
+    assert_eq!((visit.experiment, visit.ticked), (Some(1), vec![4, 5]));
 }
 
 fn cluster(size: u64, leader: u64) -> Status {

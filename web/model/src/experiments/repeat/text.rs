@@ -22,17 +22,12 @@ use tabraft::text::shortened;
 
 use super::{Action, DURATION_MAX_MS, Node, Plan, Step, Verb, Ways};
 use crate::experiments::write_rate::WriteRate;
-use crate::settings::address::{Address, REPEAT};
-use crate::settings::{Durability, Setting, Settings, parameter_names};
+use crate::settings::{Durability, Setting, Settings};
 use crate::{Change, DiskFault, LinkFault};
 
-const VERSION: u32 = 1;
-/// The most bytes in a plan. With the page's own URL, mail programs still keep such a link whole.
-const LENGTH_MAX: usize = 8_000;
+const VERSION: &str = "1/";
 /// The most nodes in one list of a step.
-const NODES_MAX: usize = 16;
-/// A tab adds these parameters to its own URL when its nodes move. A link that has them still opens, and they have no effect.
-const IGNORED: [&str; 2] = ["host", "view"];
+pub const NODES_MAX: usize = 16;
 
 const VERBS: [(&str, Verb); 12] = [
     ("crash", Verb::Crash),
@@ -67,52 +62,15 @@ const LINK_FIELDS: [Field; 6] = [
 ];
 
 impl Plan {
-    /// The plan in an address. `None` if the address has none.
-    ///
-    /// # Errors
-    /// Why the link is refused, as sentences.
-    pub fn of_address(address: &Address) -> Option<Result<Self, String>> {
-        let text = address.get(REPEAT)?;
-        let is_foreign = |name: &&str| {
-            (*name == "room" || parameter_names().any(|ours| ours == *name))
-                && !IGNORED.contains(name)
-        };
-        let plan = if address.is_cut() {
-            Err("It has lost its end, so ask for the whole link.".to_owned())
-        } else if let Some(name) = address.names().find(is_foreign) {
-            Err(format!("Such a link can't have the parameter “{name}”."))
-        } else {
-            Self::parse(text)
-        };
-        Some(plan.map_err(|why| format!("The link's experiment was refused. {why}")))
-    }
-
-    /// The query and the fragment of the plan's link.
-    ///
-    /// # Errors
-    /// Why the link would be refused, as a sentence.
-    pub fn link(&self) -> Result<String, String> {
-        self.check_limits()?;
-        let text = self.write();
-        Self::parse(&text)?;
-        // Builds that know no plans don't see the `end` in this fragment, so they open none of the visitor's clusters.
-        Ok(format!("?begin#{REPEAT}={text}&end"))
-    }
-
     /// # Errors
     /// What is wrong with the text, as a sentence.
     pub fn parse(text: &str) -> Result<Self, String> {
-        if text.len() > LENGTH_MAX {
-            return Err(format!("It is longer than {LENGTH_MAX} characters."));
-        }
+        let rest = text.strip_prefix(VERSION);
+        Self::parse_without_version(rest.ok_or("It must begin with its version, such as 1.")?)
+    }
+
+    pub(super) fn parse_without_version(text: &str) -> Result<Self, String> {
         let mut parts = text.split('/');
-        match parts.next().unwrap_or_default().parse() {
-            Ok(VERSION) => {}
-            Ok(version) if version > VERSION => {
-                return Err("It needs a newer version of tabraft.".to_owned());
-            }
-            _ => return Err(format!("It must begin with its version, {VERSION}.")),
-        }
         let start = parse_start(parts.next().unwrap_or_default());
         let mut plan = start.map_err(|why| format!("Its start is invalid: {why}."))?;
         for part in parts {
@@ -126,6 +84,10 @@ impl Plan {
     }
 
     pub fn write(&self) -> String {
+        format!("{VERSION}{}", self.write_without_version())
+    }
+
+    pub(super) fn write_without_version(&self) -> String {
         let mut start = vec![format!("nodes={}", self.settings.nodes)];
         let defaults = Settings::default();
         for ((name, value), (_, default)) in self.settings.values().zip(defaults.values()) {
@@ -139,7 +101,7 @@ impl Plan {
         );
         start.push(format!("seconds={}", seconds(self.duration_ms)));
         start.extend(self.is_shortened.then(|| "shortened=1".to_owned()));
-        let mut text = format!("{VERSION}/{}", start.join(","));
+        let mut text = start.join(",");
         for step in &self.steps {
             text += &format!("/{}:{}", seconds(step.at_ms), write_action(&step.action));
         }

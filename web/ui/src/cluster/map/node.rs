@@ -3,6 +3,7 @@
 
 use leptos::prelude::*;
 
+use crate::state::repeating::Repeating;
 use crate::state::shown::Shown;
 use crate::widgets::look::shape;
 use model::{NodeStatus, Role, State};
@@ -49,7 +50,33 @@ pub fn MapNode(
     let votes = Memo::new(move |_| campaign.with(|it| it.votes));
     let timer = Memo::new(move |_| campaign.with(|it| it.timer));
     let deposed = Memo::new(move |_| shown.status(|status| is_deposed(status, id)));
-    view! { <NodeShape id circle=circle(ring, id) look timer votes deposed /> }
+    let circle = circle(ring, id);
+    view! {
+        <NodeShape id circle look timer votes deposed />
+        {Repeating::get().map(|repeating| plan_name(shown, repeating, id, circle))}
+    }
+}
+
+/// The letter by which an experiment's steps name the node, at the upper left of its shape.
+fn plan_name(shown: Shown, repeating: Repeating, id: u64, (at, radius): (Point, f64)) -> AnyView {
+    let letters = Memo::new(move |_| {
+        if shown.viewing.get() {
+            String::new()
+        } else {
+            repeating.letters(id)
+        }
+    });
+    let badge = move || {
+        let letters = Some(letters.get()).filter(|letters| !letters.is_empty())?;
+        let width = 10.0 + 7.0 * letters.len() as f64;
+        Some(view! {
+            <g class="plan-name" data-testid=format!("map-name-{id}") transform=format!("translate({:.1} {:.1})", at.x - 0.6 * radius - width, at.y - 0.6 * radius - 15.0)>
+                <rect width=width height="17" rx="4"></rect>
+                <text x=width / 2.0 y="13">{letters}</text>
+            </g>
+        })
+    };
+    badge.into_any()
 }
 
 /// The same for a node's own view, around the origin.

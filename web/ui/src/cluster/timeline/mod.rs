@@ -1,19 +1,23 @@
 //! *Timeline*: the writes, the nodes' roles and the rows of the list on one time axis. [`view_model::timeline`] draws it.
 //!
 //! - [`plot`] shows the drawing, and lets people choose a row, a moment or a span in it
+//! - [`compared`] shows the kept runs of an experiment instead
 //! - [`save`] saves it as a picture
 
+mod compared;
 mod plot;
 mod save;
 
 use leptos::prelude::*;
 
+use self::compared::{Compared, ComparedControls};
 use self::plot::Plot;
 use self::save::SavePicture;
 use crate::cluster::controls::Controls;
 use crate::cluster::time_bar::View;
 use crate::state::live::Client;
 use crate::state::load_form::LoadForm;
+use crate::state::repeating::Repeating;
 use crate::state::shown::player::Player;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::size::size_of;
@@ -34,14 +38,21 @@ pub struct Sources {
 
 /// It and its style sheet are loaded when it is first opened. While it is closed, it draws nothing. Its children begin its heading.
 #[component]
-pub fn Timeline(sources: Sources, is_open: Memo<bool>, children: ChildrenFn) -> impl IntoView {
+pub fn Timeline(
+    sources: Sources,
+    is_open: Memo<bool>,
+    /// The experiment whose ticked runs take the live cluster's place.
+    #[prop(default = None)]
+    repeating: Option<Repeating>,
+    children: ChildrenFn,
+) -> impl IntoView {
     let was_opened = Memo::new(move |was| was == Some(&true) || is_open.get());
     let children = StoredValue::new(children);
     move || {
         was_opened.get().then(|| {
             view! {
                 <Styled file="timeline.css">
-                    <Frame sources is_open children />
+                    <Frame sources is_open repeating children />
                 </Styled>
             }
             .into_any()
@@ -53,6 +64,7 @@ pub fn Timeline(sources: Sources, is_open: Memo<bool>, children: ChildrenFn) -> 
 fn Frame(
     sources: Sources,
     is_open: Memo<bool>,
+    repeating: Option<Repeating>,
     children: StoredValue<ChildrenFn>,
 ) -> impl IntoView {
     let Sources { player, time, .. } = sources;
@@ -63,24 +75,17 @@ fn Frame(
         player.run();
         zoomed.set(None);
     });
-    // A chosen row must have its mark in view.
-    let results = sources.controls.results;
-    Effect::new(move |_| {
-        let chosen = results.chosen.get();
-        untrack(|| {
-            let rows = results.shown.read();
-            let row = rows.iter().find(|row| Some(row.id) == chosen);
-            let is_outside = row.is_some_and(|row| {
-                row.at_ms < sources.span(zoomed.get()).from_ms
-                    || zoomed.get().is_some_and(|span| row.at_ms > span.to_ms)
-            });
-            if is_outside && is_open.get() {
-                time.zoom.set(Zoom::All);
-            }
-        });
+    keep_chosen_in_view(sources, zoomed, is_open);
+    let comparison = Memo::new(move |_| {
+        repeating?
+            .comparison
+            .get()
+            .filter(|_| !player.shown.viewing.get())
     });
+    let compared = Memo::new(move |_| comparison.read().is_some());
     let room = NodeRef::new();
     let size = size_of(room);
+    let is_drawn = Memo::new(move |_| is_open.get() && size.read().0.is_normal());
     let action = ActionStatus::passing();
     let zoom_button = move |zoom: Zoom| {
         view! {
@@ -99,15 +104,23 @@ fn Frame(
             <Show when=move || is_open.get()>
                 <div class="head">
                     {children.read_value()()}
-                    <div class="zooms" role="group" aria-label="Visible time span">
+                    <div class="zooms" role="group" aria-label="Visible time span" hidden=compared>
                         {Zoom::ALL.map(zoom_button)}
                     </div>
-                    <SavePicture sources zoomed action />
+                    {move || {
+                        let repeating = repeating.filter(|_| compared.get())?;
+                        Some(view! { <ComparedControls repeating /> }.into_any())
+                    }}
+                    <SavePicture sources zoomed comparison repeating action />
                 </div>
                 <ActionMessage action hook="timeline-told" />
             </Show>
             <div class="room" node_ref=room>
-                <Show when=move || is_open.get() && size.read().0.is_normal()>
+                {move || {
+                    let (comparison, round) = (comparison.get().filter(|_| is_drawn.get())?, repeating?.round);
+                    Some(view! { <Compared comparison round size /> }.into_any())
+                }}
+                <Show when=move || is_drawn.get() && !compared.get()>
                     <Plot sources size zoomed>
                         <NoWrites sources action />
                     </Plot>
@@ -115,6 +128,41 @@ fn Frame(
             </div>
         </section>
     }
+}
+
+/// Moves the span to the mark of a chosen row, without changing its length. Afterwards, it follows the present again if it did so
+/// before.
+fn keep_chosen_in_view(sources: Sources, zoomed: RwSignal<Option<Span>>, is_open: Memo<bool>) {
+    let results = sources.controls.results;
+    // The span that this has moved away from the present.
+    let moved = StoredValue::new(None::<Span>);
+    Effect::new(move |_| {
+        let chosen = results.chosen.get();
+        untrack(|| {
+            let was_following = zoomed.get().is_none() || zoomed.get() == moved.get_value();
+            let at_ms = results
+                .shown
+                .read()
+                .iter()
+                .find(|row| Some(row.id) == chosen)
+                .map(|row| row.at_ms);
+            let usual = sources.span(None);
+            let span = match at_ms {
+                _ if !is_open.get() => return,
+                Some(at_ms) if zoomed.get().is_some_and(|span| span.holds(at_ms)) => return,
+                Some(at_ms) if !was_following || at_ms < usual.from_ms => Some(
+                    zoomed
+                        .get()
+                        .unwrap_or(usual)
+                        .around(at_ms, sources.player.latest_ms()),
+                ),
+                None if !was_following => return,
+                _ => None,
+            };
+            moved.set_value(span.filter(|_| was_following));
+            zoomed.set(span);
+        });
+    });
 }
 
 /// Says that there are no writes to draw, and offers some.

@@ -9,6 +9,7 @@ use crate::widgets::input::capture_pointer;
 use crate::widgets::size::{rem, scale};
 use crate::widgets::swipe::own_swipes;
 use crate::widgets::time::{time_of_day, zero_ms};
+use view_model::history::History;
 use view_model::results::row::RowId;
 use view_model::time_bar::axis::Span;
 use view_model::time_bar::picture;
@@ -33,11 +34,34 @@ struct Drawn {
 impl Sources {
     /// The span in view. It never reaches into the future.
     pub(super) fn span(self, zoomed: Option<Span>) -> Span {
-        let usual = self.time.picture.read().span;
+        let usual = self.time.picture.read().span.since(self.cleared_ms());
         zoomed.map_or(usual, |span| Span {
             to_ms: span.to_ms.min(self.player.latest_ms()),
             ..span
         })
+    }
+
+    /// What happened before the list was cleared has no rows, so the timeline leaves it out.
+    fn cleared_ms(self) -> f64 {
+        let results = self.controls.results;
+        results.shown.track();
+        let cleared_ms = results
+            .cleared_ms()
+            .filter(|_| !self.player.shown.viewing.get());
+        cleared_ms.unwrap_or(f64::NEG_INFINITY)
+    }
+
+    pub(super) fn timeline<'a>(self, history: &'a History, span: Span) -> Timeline<'a> {
+        let from_ms = span.from_ms.max(self.cleared_ms().min(span.to_ms));
+        Timeline {
+            span,
+            zero_ms: zero_ms(),
+            ..Timeline::new(
+                history,
+                &self.controls.results.shown.read(),
+                Span { from_ms, ..span },
+            )
+        }
     }
 }
 
@@ -66,10 +90,7 @@ pub fn Plot(
         }
         let (width, height) = size.get();
         player.history(|history| {
-            let timeline = Timeline {
-                zero_ms: zero_ms(),
-                ..Timeline::new(history, &results.shown.read(), span)
-            };
+            let timeline = sources.timeline(history, span);
             Drawn {
                 drawing: svg::draw(
                     &timeline,

@@ -3,24 +3,34 @@
 use leptos::prelude::*;
 
 use super::Sources;
+use crate::state::repeating::Repeating;
 use crate::widgets::action::ActionStatus;
 use crate::widgets::save::{save_png, save_text};
-use crate::widgets::time::{date_and_zone, time_of_day, zero_ms};
+use crate::widgets::time::{date_and_zone, time_of_day};
 use browser::engine::user_agent;
 use tab::page::files;
-use view_model::results::conditions::{
-    browser_name, build_name, describe_settings, settings_before,
-};
+use view_model::repeat::comparison::Comparison;
+use view_model::results::conditions::{build_name, describe_settings, settings_before, software};
 use view_model::time_bar::axis::Span;
-use view_model::timeline::{Timeline, report};
+use view_model::timeline::report;
 
 #[component]
 pub fn SavePicture(
     sources: Sources,
     zoomed: RwSignal<Option<Span>>,
+    /// The ticked runs of `repeating`, if they are shown.
+    comparison: Memo<Option<Comparison>>,
+    repeating: Option<Repeating>,
     action: ActionStatus,
 ) -> impl IntoView {
-    let file = move || untrack(|| svg_file(sources, sources.span(zoomed.get())));
+    let file = move || {
+        untrack(|| match comparison.get().zip(repeating) {
+            Some((it, repeating)) => {
+                it.svg_file(&date_and_zone(it.began_ms()), repeating.round.get())
+            }
+            None => svg_file(sources, sources.span(zoomed.get())),
+        })
+    };
     view! {
         <div class="save-picture" role="group" aria-label="Save picture">
             <span aria-hidden="true">"Save picture"</span>
@@ -64,15 +74,13 @@ fn svg_file(sources: Sources, span: Span) -> String {
         "{kind}, drawn by tabraft. The date is {}.",
         date_and_zone(span.from_ms)
     )];
-    let browser = browser_name(&user_agent()).map(|name| format!(" in {name}"));
     about.extend(match &run {
         // Another program's trace comes from no build.
         Some(run) if run.verdict.is_some() => None,
         Some(run) => Some(format!("It was saved by {}.", build_name(&run.about.build))),
         None => Some(format!(
-            "The page ran as {}{}.",
-            build_name(&files::build()),
-            browser.unwrap_or_default()
+            "The page ran as {}.",
+            software(&files::build(), &user_agent())
         )),
     });
     // The rows say what has changed since.
@@ -89,14 +97,6 @@ fn svg_file(sources: Sources, span: Span) -> String {
         settings.map(|settings| format!("Settings{when}: {}.", describe_settings(&settings))),
     );
     player.history(|history| {
-        report::svg_file(
-            &Timeline {
-                zero_ms: zero_ms(),
-                ..Timeline::new(history, &rows, span)
-            },
-            &rows,
-            &about,
-            time_of_day,
-        )
+        report::svg_file(&sources.timeline(history, span), &rows, &about, time_of_day)
     })
 }

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use super::Measuring;
-use crate::panels::copy_link::copy_or_ask;
 use crate::panels::settings::fields::{NumberField, setting_fields};
+use crate::panels::share::{Place, ShareMenu};
 use crate::state::shown::Shown;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_first;
@@ -107,7 +107,6 @@ fn Start(
     let Measuring {
         client,
         controls,
-        set_up,
         action,
         progress,
         ..
@@ -135,18 +134,6 @@ fn Start(
         None => Some(words::about(
             own_plan(measuring, shown).estimate_ms(&controls.editable.read()),
         )),
-    };
-    let copy_link = move |_| {
-        let links = client.cluster().page.layers().own().all_links;
-        let set_up = SetUp {
-            link_delay_ms: links.delay_ms,
-            loss_pct: links.loss_pct,
-            ..set_up.get_untracked()
-        };
-        action.run_anyway(async move {
-            let link = client.cluster().kind.link(None).await?;
-            Ok(copy_or_ask(client, format!("{link}&measure={set_up}")).await)
-        });
     };
     let method = move || {
         if only_writes.get() {
@@ -184,15 +171,9 @@ fn Start(
                 </span>
                 <span data-testid="measure-estimate">{estimate}</span>
             </span>
-            <button
-                type="button"
-                data-testid="measure-link"
-                title="The link opens this form with the same choices"
-                hidden=is_locked
-                on:click=copy_link
-            >
-                "Copy link"
-            </button>
+            <span class="shares" hidden=is_locked>
+                <ShareMenu place=Place::Measure />
+            </span>
             <div class="notes" role="group" aria-label="About this measurement" tabindex="0">
                 <p class="hint repairs" data-testid="measure-repairs" hidden=move || repair_notice.read().is_none()>
                     {repair_notice}

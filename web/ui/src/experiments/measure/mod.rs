@@ -14,6 +14,7 @@ use crate::cluster::timeline::{Sources, Timeline};
 use crate::experiments::load::Load;
 use crate::experiments::load::speed::Speed;
 use crate::panels::frame::PanelFrame;
+use crate::panels::share::Sharing;
 use crate::state::live::{Client, Live};
 use crate::state::load_form::LoadForm;
 use crate::state::navigation::Navigation;
@@ -76,7 +77,7 @@ impl Measuring {
             navigation,
             progress: live.measuring,
             needed_repairs,
-            set_up: RwSignal::new(linked.unwrap_or_default()),
+            set_up: expect_context::<Sharing>().set_up,
             question: RwSignal::new(None),
             action,
         }

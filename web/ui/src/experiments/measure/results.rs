@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::Measuring;
-use super::table::RowTable;
+use super::table::{RowTable, Ticked};
 use crate::cluster::controls::question::Question;
 use crate::widgets::action::{ActionMessage, ActionStatus};
 use crate::widgets::focus::focus_first;
@@ -14,7 +14,7 @@ use model::experiments::measure::row::RowId;
 use model::label;
 use tab::measure::rows;
 use view_model::measure::files;
-use view_model::measure::group::Group;
+use view_model::measure::group::{Group, ticked_answer};
 
 /// How many comparisons are shown at first, and added by each press. They are worked out again after every trial.
 const PAGE: usize = 10;
@@ -38,8 +38,10 @@ pub fn Results(measuring: Measuring) -> impl IntoView {
     let all_groups = Signal::derive(move || Group::all(&all.read()));
     let runs = Memo::new(move |_| measuring.runs());
     keep_in_view(runs);
+    let ticked = Ticked::default();
     let delete = Callback::new(move |id| {
         rows::delete(id);
+        ticked.write().retain(|other| *other != id);
         changed.notify();
         focus_first("#runs");
     });
@@ -52,14 +54,19 @@ pub fn Results(measuring: Measuring) -> impl IntoView {
                 .for_each(|row| delete.run(row.id()));
         }
     });
+    let compared = Memo::new(move |_| ticked_answer(&all.read(), &ticked.read()));
     let is_empty = move || all.read().is_empty();
     view! {
         <div class="scroll" id="runs" role="group" aria-label="Results" tabindex="-1">
             <p class="hint" hidden=move || !is_empty() || runs.get()>
                 {concat!("No trials yet. Press ", label!(start), ", or choose a question.")}
             </p>
+            // A rank test that is repeated after each trial would find differences too often.
+            <div class="conclusion ticked" role="status" data-testid="ticked-answer" hidden=runs>
+                {move || compared.get().into_iter().map(|line| view! { <p>{line}</p> }).collect_view()}
+            </div>
             <For each=move || Vec::from_iter(groups.read().iter().map(|group| group.id)) key=|id| *id let:id>
-                <Comparison id groups measuring delete />
+                <Comparison id groups measuring ticked delete />
             </For>
             <div class="all-runs" hidden=is_empty>
                 <button
@@ -113,6 +120,7 @@ fn Comparison(
     id: u64,
     groups: Memo<Vec<Group>>,
     measuring: Measuring,
+    ticked: Ticked,
     delete: Callback<RowId>,
 ) -> impl IntoView {
     let group = Memo::new(move |_| {
@@ -163,7 +171,7 @@ fn Comparison(
                 {move || lines().into_iter().map(|line| view! { <p>{line}</p> }).collect_view()}
             </div>
             <Show when=move || is_open.get()>
-                <RowTable group runs delete>
+                <RowTable group runs ticked delete>
                     <Save label="Save as" hook="save" groups=Signal::derive(move || vec![group.get()]) />
                 </RowTable>
             </Show>

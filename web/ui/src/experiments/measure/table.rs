@@ -8,11 +8,15 @@ use model::experiments::measure::row::RowId;
 use view_model::measure::group::Group;
 use view_model::measure::table::{Dot, HEADS, LOST, Table};
 
+/// The rows that the visitor wants to compare, at most two.
+pub type Ticked = RwSignal<Vec<RowId>>;
+
 /// Its children go beside the selected trial.
 #[component]
 pub fn RowTable(
     group: Memo<Group>,
     runs: Memo<bool>,
+    ticked: Ticked,
     delete: Callback<RowId>,
     children: Children,
 ) -> impl IntoView {
@@ -67,7 +71,7 @@ pub fn RowTable(
             </thead>
             <tbody style=("--step", move || format!("{:.2}%", ticks.read().get(1).map_or(100.0, |(x, _)| *x)))>
                 <For each=move || Vec::from_iter(table.read().lines.iter().map(|line| line.id)) key=|id| *id let:id>
-                    <Line id table chosen marked runs delete />
+                    <Line id table chosen marked runs ticked delete />
                 </For>
             </tbody>
         </table>
@@ -84,6 +88,7 @@ fn Line(
     chosen: Chosen,
     marked: Memo<Option<(RowId, usize)>>,
     runs: Memo<bool>,
+    ticked: Ticked,
     delete: Callback<RowId>,
 ) -> impl IntoView {
     let line = Memo::new(move |_| {
@@ -118,10 +123,27 @@ fn Line(
             ></i>
         }
     };
+    let tick = move |_| {
+        let mut ticked = ticked.write();
+        if ticked.extract_if(.., |other| *other == id).count() == 0 {
+            // A third tick replaces the second.
+            ticked.truncate(1);
+            ticked.push(id);
+        }
+    };
     let figure = move |column: usize| move || line.read().figures[column].clone();
     view! {
         <tr class:chosen=move || own.get().is_some() on:click=move |_| chosen.set(Some((id, usize::MAX)))>
             <th scope="row">
+                <label class:idle=runs title="Tick two rows to compare them" on:click=|event| event.stop_propagation()>
+                    <input
+                        type="checkbox"
+                        data-testid="row-tick"
+                        aria-label=move || format!("Compare the row {} {}", line.read().title, line.read().details)
+                        prop:checked=move || ticked.read().contains(&id)
+                        on:change=tick
+                    />
+                </label>
                 <button
                     class="bare"
                     type="button"

@@ -12,7 +12,7 @@ use self::anchor::Anchor;
 use self::announcer::Announcer;
 use self::row::ResultRow;
 use crate::experiments::measure::Measuring;
-use crate::panels::share::ShareMenu;
+use crate::panels::share::{Place, ShareMenu};
 use crate::state::results::Results;
 use crate::state::shown::player::Player;
 use crate::widgets::focus::focus_first;
@@ -164,7 +164,7 @@ pub fn ResultList(results: Results, player: Player, measuring: Measuring) -> imp
                         (false, count) => format!("Show all {count}"),
                     }}
                 </button>
-                <ShareMenu />
+                <ShareMenu place=Place::List />
                 <button
                     class="link"
                     type="button"

@@ -156,7 +156,7 @@ pub fn Welcome(
                         "Raft course"
                     </a>
                 </div>
-                <RepeatCard settings=controls.settings />
+                <RepeatCard client />
                 <ResultList results=controls.results player measuring />
                 <p class="intro advice" class:hint=has_question hidden=move || advice().is_empty()>
                     {advice}

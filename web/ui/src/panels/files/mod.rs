@@ -89,10 +89,6 @@ pub fn Runs(client: Client) -> impl IntoView {
     let navigation = Navigation::get();
     let is_shown = Memo::new(move |_| navigation.panel() == Some(Panel::Files));
     view! {
-        <div class="item" role="group" aria-labelledby="share-title">
-            <h3 id="share-title">"What happened"</h3>
-            <ShareItems hooks=["copy-steps", "copy-table", "save-run", "saved-told"] is_shown />
-        </div>
         <div class="item" role="group" aria-labelledby="runs-title">
             <h3 id="runs-title">"Open"</h3>
             <p class="hint">"Open or drop a saved recording, or a trace that another Raft has printed, to check it."</p>
@@ -111,6 +107,10 @@ pub fn Runs(client: Client) -> impl IntoView {
                 />
             </div>
             <ActionMessage action hook="run-told" />
+        </div>
+        <div class="item" role="group" aria-labelledby="share-title">
+            <h3 id="share-title">"What happened"</h3>
+            <ShareItems hooks=["copy-steps", "copy-table", "save-run", "saved-told"] is_shown />
         </div>
     }
 }

@@ -13,7 +13,7 @@ pub use model::account::write_group::Group;
 use model::account::write_log::{PAUSE_MAX_MS, REPORT_EVERY_MS, Span, WriteReport};
 
 /// A shorter outage is just a slow write, unless it has an election.
-const NOTABLE_MS: f64 = 250.0;
+pub const NOTABLE_MS: f64 = 250.0;
 /// So is one that is shorter than this many usual latencies.
 const NOTABLE_LATENCIES: f64 = 3.0;
 /// The usual latency is the lowest of this many writes, among those of this many milliseconds.

@@ -23,8 +23,8 @@ const TAKEOVER_MS: f64 = 3_000.0;
 /// Two waits with a longer stall between them are separate outages.
 const STALL_MAX_MS: f64 = 60_000.0;
 
-/// A time in which writes were waiting, and none was acknowledged.
-#[derive(Clone, Copy, Debug, PartialEq)]
+/// A time in which writes were waiting, and none was acknowledged. Kept runs store it.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Outage {
     pub from_ms: f64,
     pub to_ms: f64,

@@ -2,9 +2,9 @@
 
 use tabraft::sim::flapping::Flapping;
 
-use super::capture::{Capture, Remark};
-use super::links::{LinkFaults, groups};
-use super::words;
+use crate::repeat::capture::{Capture, Remark};
+use crate::repeat::links::{LinkFaults, groups};
+use crate::repeat::words;
 use model::ClusterAction::*;
 use model::account::list::{ActionList, DONE_MAX, Deed, Done, Outcome, Situation};
 use model::experiments::repeat::{Node, Plan, Progress};
@@ -133,12 +133,9 @@ fn a_flapping_follower_and_a_crashed_leader_are_named_by_their_roles() {
     );
     assert!(words::remarks(&capture).is_empty());
     let plan = &capture.plan;
-    assert!(
-        words::introduction(plan).starts_with("It takes 60 seconds, and runs on three real nodes")
-    );
     assert_eq!(
         words::start(plan),
-        "Preset “Browser tabs”, election timeout: 500 ms, 20 writes per second"
+        "3 nodes, preset “Browser tabs”, election timeout: 500 ms, 20 writes per second"
     );
     assert_eq!(
         Vec::from_iter(
@@ -148,17 +145,17 @@ fn a_flapping_follower_and_a_crashed_leader_are_named_by_their_roles() {
         ),
         [
             "5 s: Switch off “Pre-vote”",
-            "10 s: Make the links of a follower flap: 2 s down, 2 s up",
+            "10 s: Make the links of follower X flap: 2 s down, 2 s up",
             "30 s: Switch on “Pre-vote”",
             "42 s: Heal all links",
-            "48 s: Crash the leader",
-            "54 s: Restart the node of step 5",
+            "48 s: Crash leader L",
+            "54 s: Restart leader L",
         ]
     );
     let why = "The cluster has no leader.".to_owned();
     assert_eq!(
         words::progress(&Progress::Failed { step: Some(4), why }, plan),
-        "It stopped at step 5, “Crash the leader”. The cluster has no leader."
+        "It stopped at step 5, “Crash leader L”. The cluster has no leader."
     );
 }
 
@@ -238,16 +235,10 @@ fn a_closed_tab_is_one_crash_and_long_gaps_are_shortened() {
             "Long gaps without a step are shortened to 30 s."
         ]
     );
-    assert!(words::caveat(&capture.plan).contains("shortened"));
-    assert_eq!(
-        words::steps(&capture.plan)[1].text,
-        "Restart the second node of step 1"
-    );
+    assert!(words::introduction(&capture.plan, true).contains("shortened"));
+    assert_eq!(words::steps(&capture.plan)[1].text, "Restart follower X");
     let capture = tab.wait(1.0).act(Restart(1)).capture();
-    assert_eq!(
-        words::steps(&capture.plan)[2].text,
-        "Restart the leader of step 1"
-    );
+    assert_eq!(words::steps(&capture.plan)[2].text, "Restart leader L");
 }
 
 #[test]
