@@ -24,6 +24,6 @@ mod links;
 pub mod names;
 pub mod runs;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod totals;
 pub mod words;

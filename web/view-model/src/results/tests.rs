@@ -707,6 +707,12 @@ fn changes_of_links_are_named_as_a_visitor_would() {
             "The link from node 3 to node 1 was healed.",
         ]
     );
+    assert!(
+        tab.open(2)
+            .starts_with("Nodes 1, 2 and 3 could reach no other node."),
+        "{}",
+        tab.open(2)
+    );
 }
 
 #[test]

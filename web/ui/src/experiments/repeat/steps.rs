@@ -36,7 +36,7 @@ pub fn Steps(
                 let has_focus = !highlight::all(".repeat .form :focus").is_empty();
                 highlight::all(".repeat li:has(.form)")
                     .iter()
-                    .for_each(|line| bring_into_view(line));
+                    .for_each(bring_into_view);
                 _ = has_focus || focus_first(".repeat .line[aria-expanded=true]");
             });
         }

@@ -7,7 +7,6 @@ use crate::repeat::comparison::Comparison;
 use crate::repeat::kept::{Facts, KeptRun};
 use crate::repeat::runs::Runs;
 use crate::results::Results;
-use crate::results::words::RowText;
 use model::account::list::{Deed, Done, Outcome};
 use model::experiments::ledger::Checked;
 use model::experiments::repeat::Progress;
@@ -35,7 +34,7 @@ fn history(downtime_ms: f64) -> History {
     history
 }
 
-fn facts(id: u64, steps: &str) -> Facts {
+pub fn facts(id: u64, steps: &str) -> Facts {
     Facts {
         id,
         experiment: 1,
@@ -177,17 +176,6 @@ fn what_was_not_measured_is_not_called_zero() {
     );
 }
 
-#[test]
-fn the_total_includes_the_downtime_of_every_row() {
-    // The writes go on just before node 2 is seen to lead.
-    let mut history = history(100.0);
-    history.writes = steady(1_000.0, 40_000.0, 6_000.0..6_050.0);
-    let run = keep(facts(1, OUTAGE), &Progress::Finished, &history);
-    let said = String::from_iter(run.rows.iter().map(|row| RowText::new(row).all()));
-    assert!(said.contains("0.06 s of downtime"), "{said}");
-    assert_eq!(run.totals.downtime_ms, Some([55.0; 2]));
-}
-
 /// A page has kept this run. People have such runs, so never change the file.
 #[test]
 fn a_run_of_version_1_opens_completely() {
@@ -222,16 +210,6 @@ fn a_run_of_version_1_opens_completely() {
     ] {
         assert!(picture.contains(words), "{words}");
     }
-}
-
-#[test]
-fn the_rows_of_a_run_end_with_it() {
-    let run = keep(facts(1, OUTAGE), &Progress::Finished, &history(30_000.0));
-    let said = String::from_iter(run.rows.iter().map(|row| RowText::new(row).all()));
-    assert!(
-        !run.rows.is_empty() && !said.contains("30.00 s") && !said.contains("term 2"),
-        "{said}"
-    );
 }
 
 #[test]

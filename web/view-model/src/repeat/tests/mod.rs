@@ -1,3 +1,3 @@
 mod capture;
-mod comparing;
+pub mod comparing;
 mod editing;

@@ -472,3 +472,46 @@ fn a_failover_that_no_tab_observed_is_not_called_free_of_downtime() {
         tab.open(0)
     );
 }
+
+#[test]
+fn the_rows_of_a_run_end_with_it() {
+    let mut tab = Tab::with_lossy_follower();
+    tab.depose_three_times([true; 3]);
+    let rows = tab
+        .results
+        .rows_until(tab.script.now_ms - 2_000.0, &tab.script.history);
+    let said = RowText::new(&rows[1]).all();
+    assert!(
+        said.starts_with("1.40 s of downtime") && said.contains("forced 2 elections"),
+        "{said}"
+    );
+}
+
+#[test]
+fn a_kept_run_shades_the_downtime_of_every_row() {
+    use crate::repeat::kept::{Facts, KeptRun};
+
+    let mut tab = Tab::new();
+    let from_ms = tab.script.now_ms;
+    // The write is acknowledged before the victory is recorded.
+    tab.write_during(30.0, |tab| {
+        tab.end(1, Ending::Stopped);
+        tab.elect(3, 40.0, CampaignCause::Timeout);
+    });
+    assert!(
+        tab.open(0).starts_with("0.03 s of downtime"),
+        "{}",
+        tab.open(0)
+    );
+    let facts = Facts {
+        from_ms,
+        to_ms: from_ms + 1_000.0,
+        ..crate::repeat::tests::comparing::facts(1, "1/seconds=1")
+    };
+    let finished = model::experiments::repeat::Progress::Finished;
+    let run = KeptRun::new(facts, &finished, &tab.script.history, tab.results.rows()).unwrap();
+    assert_eq!(
+        Vec::from_iter(run.timeline().outages.iter().map(|it| it.figure())),
+        ["0.03 s"]
+    );
+}
