@@ -7,6 +7,10 @@ use super::repeated::{RUN, begin, open_plan, run};
 use crate::accessibility::axe::look;
 use crate::views::timeline;
 
+/// How many runs the browser keeps.
+const KEPT: &str =
+    "Object.keys(localStorage).filter((key) => key.startsWith('tabraft.run/')).length";
+
 /// Lists the controls of the card that are covered, or that scrolling doesn't reach, and the texts that are cut off.
 const CARD_PROBLEMS: &str = "
     const problems = document.documentElement.scrollWidth > innerWidth ? ['the page is too wide'] : [];
@@ -20,15 +24,19 @@ const CARD_PROBLEMS: &str = "
     for (const part of [card, ...card.querySelectorAll('.plan, .run-list'), ...document.querySelectorAll('.timeline .room')]) {
         if (part.scrollWidth > part.clientWidth + 1) problems.push(`${part.className} is too wide`);
     }
+    const heights = [];
+    for (let frame = 0; frame < 8; frame++) heights.push(await new Promise(requestAnimationFrame) && document.documentElement.scrollHeight);
+    if (new Set(heights).size > 1) problems.push(`the page's height changes: ${heights}`);
     return problems";
 
 /// Waits until this many runs have ended, and their comparison is shown.
 pub async fn shows_comparison(tab: &Tab, runs: usize) -> Result<()> {
-    let is_shown = "return Object.keys(localStorage).filter((key) => key.startsWith('tabraft.run/')).length === args
-        && document.querySelectorAll('[data-testid=compared-timelines] [data-part=title]').length === 2";
+    let timelines =
+        "document.querySelectorAll('[data-testid=compared-timelines] [data-part=title]').length";
+    let is_shown = format!("return {KEPT} === args && {timelines} === 2");
     eventually("the comparison", 2 * RUN, async || {
         ensure!(
-            tab.eval::<bool>(is_shown, json!(runs)).await?,
+            tab.eval::<bool>(&is_shown, json!(runs)).await?,
             "it isn't shown"
         );
         Ok(())
@@ -118,6 +126,16 @@ pub async fn repeated_runs_get_a_verdict(case: &Case) -> Result<()> {
     begin(&tab, "repeat-run").await?;
     shows_comparison(&tab, 2).await?;
     begin(&tab, "repeat-again").await?;
+    // People look at another tab while they wait.
+    let front = Tab::open_blank(&case.browser).await?;
+    front.navigate(&case.server.blank()).await?;
+    eventually("the runs of the hidden tab", 2 * RUN, async || {
+        let kept: usize = front.query(&format!("return {KEPT}")).await?;
+        ensure!(kept == 8, "{kept} are kept");
+        Ok(())
+    })
+    .await?;
+    front.close().await?;
     shows_comparison(&tab, 8).await?;
     // On a busy machine, a run may not count.
     let notes = tab.text("compared-notes").await?;
@@ -152,11 +170,10 @@ pub async fn repeated_runs_get_a_verdict(case: &Case) -> Result<()> {
         .await?;
     }
 
-    let kept = "Object.keys(localStorage).filter((key) => key.startsWith('tabraft.run/')).length";
     for (answer, left) in [("keep-runs", 8), ("confirm-runs", 4)] {
         tab.press("run-delete-A").await?;
         tab.press(answer).await?;
-        tab.until(&format!("!the('{answer}') && {kept} === {left}"))
+        tab.until(&format!("!the('{answer}') && {KEPT} === {left}"))
             .await?;
     }
     Ok(())

@@ -183,6 +183,9 @@ pub async fn a_run_stops_and_runs_again(case: &Case) -> Result<()> {
     tab.claims("repeat-progress", "Running(2)").await?;
     ensure!(tab.settings().await?["preVote"] == json!("off"));
 
+    tab.reload().await?;
+    tab.says("repeat-told", "interrupted a run").await?;
+
     // Only the fragment differs, so the browser doesn't load the page by itself.
     let plan = "nodes=1,seconds=1/0:crash:leader/0:crash:leader";
     tab.execute(&format!("location.hash = 'repeat=1/{plan}&end'"))
@@ -218,7 +221,7 @@ pub async fn a_reload_keeps_the_links_cluster(case: &Case) -> Result<()> {
         .await?;
     tab.reload().await?;
     tab.ensure_value("city", "Bergen").await?;
-    tab.says("run-name-A", "the first run").await?;
+    tab.says("run-name-A", "700 ms").await?;
     tab.press("repeat-undo").await?;
     tab.says("step-1", "700 ms").await?;
     let other = case

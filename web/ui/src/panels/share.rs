@@ -27,7 +27,7 @@ use view_model::navigation::open::Menu;
 use view_model::navigation::panel::Panel;
 use view_model::repeat::capture::Capture;
 use view_model::repeat::comparison::Comparison;
-use view_model::repeat::kept::is_foreign;
+use view_model::repeat::kept::Disturbance;
 use view_model::repeat::{edit, words};
 use view_model::results::conditions::{browser_name, build_name};
 use view_model::results::markdown::markdown;
@@ -97,7 +97,7 @@ impl Sharing {
         self.repeating.is_none()
             || self.player.live_history(|history| {
                 let mut entries = history.actions.entries().iter();
-                entries.any(|done| done.at_ms >= began_ms && is_foreign(done))
+                entries.any(|done| done.at_ms >= began_ms && Disturbance::of(done).is_some())
             })
     }
 

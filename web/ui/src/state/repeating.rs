@@ -144,7 +144,12 @@ impl Repeating {
     fn find_runs(self) {
         let found = untrack(|| self.runs.read().of_link(&self.link.read()));
         self.change(|visit| {
-            if let (None, Some((experiment, runs))) = (visit.experiment, found) {
+            // An older run in the timeline would pass for the interrupted one.
+            if std::mem::take(&mut visit.is_running) {
+                visit.ticked.clear();
+                self.action
+                    .say("The reload has interrupted a run, so that run wasn't kept.".to_owned());
+            } else if let (None, Some((experiment, runs))) = (visit.experiment, found) {
                 (visit.experiment, visit.ticked) = (Some(experiment), runs);
             }
         });
@@ -188,6 +193,7 @@ impl Repeating {
             return;
         };
         self.progress.set(Progress::Preparing);
+        self.change(|visit| visit.is_running = true);
         self.navigation.open_timeline();
         spawn_local(async move {
             let report = |progress, cast: &Cast| {
@@ -200,6 +206,7 @@ impl Repeating {
             if self.client.cluster().page.is_closed() {
                 return;
             }
+            self.change(|visit| visit.is_running = false);
             let kept = self.keep(queue, &ended);
             let goes_on = ended.progress == Progress::Finished && !self.is_stopping.get_value();
             self.progress.set(ended.progress);
@@ -216,9 +223,7 @@ impl Repeating {
             return Ok(());
         };
         let (experiment, order) = (self.visit.read_untracked().experiment, queue.order());
-        let (listed, number) = self
-            .runs
-            .with_untracked(|runs| (runs.listed_ids(experiment), runs.next_number(experiment)));
+        let number = self.runs.read_untracked().next_number(experiment);
         // Two tabs can begin a run in the same millisecond.
         let id = span_ms.start as RunId * 1_000 + random_number() % 1_000;
         let facts = Facts {
@@ -243,8 +248,10 @@ impl Repeating {
             &self.live.history.read_value(),
             &rows,
         );
-        self.change(|visit| visit.on_kept(id, queue, &listed));
-        run.map_or(Ok(()), |run| self.store(run))
+        let stored = run.map_or(Ok(()), |run| self.store(run));
+        let baseline = self.runs.read_untracked().baseline(id);
+        self.change(|visit| visit.on_kept(id, queue, baseline));
+        stored
     }
 
     /// The run is listed even if the browser refuses it.

@@ -22,6 +22,8 @@ struct Member {
     life: Life,
     is_learner: bool,
     is_corrupt: bool,
+    /// Whether a step has named it yet.
+    is_named: bool,
 }
 
 struct Cluster<'a> {
@@ -30,40 +32,69 @@ struct Cluster<'a> {
     members: Vec<Member>,
     settings: Settings,
     voters: usize,
+    /// The member that a step has made the leader, unless a later one may have deposed it.
+    leader: Option<usize>,
     /// Since when too few voters have been running, in milliseconds.
     without_majority_ms: Option<u32>,
 }
 
-/// For each step, a sentence that says why it can't work, if there is such a reason.
-pub fn problems(plan: &Plan) -> Vec<Option<String>> {
+#[derive(Clone, Debug, PartialEq)]
+pub enum Problem {
+    /// The step can't work, for the reason in this sentence.
+    Impossible(String),
+    /// It asks for another follower, but the earlier steps may have named them all.
+    NoFreshFollower,
+}
+
+impl Problem {
+    pub fn text(&self) -> String {
+        match self {
+            Self::Impossible(why) => format!("This step can't work. {why}"),
+            Self::NoFreshFollower => "Earlier steps may have named all followers by then, so this can be one of those nodes \
+                again. To reach the remaining node, choose the leader."
+                .to_owned(),
+        }
+    }
+}
+
+/// One entry for each step.
+pub fn problems(plan: &Plan) -> Vec<Option<Problem>> {
     let names = Names::new(plan);
     let members = names.all.iter().map(|name| Member {
         life: Life::Running,
         is_learner: name.role.is_none(),
         is_corrupt: false,
+        is_named: false,
     });
     let mut cluster = Cluster {
         members: members.collect(),
         names,
         settings: plan.settings.clone(),
         voters: plan.settings.nodes as usize,
+        leader: None,
         without_majority_ms: None,
     };
     let problem = |(position, step): (usize, &Step)| {
         let places = 0..step.action.nodes().len();
         let named = Vec::from_iter(places.map(|place| cluster.names.position((position, place))));
-        let problem = cluster.problem(&step.action, step.at_ms, &named);
-        if problem.is_none() {
-            cluster.apply(&step.action, step.at_ms, &named);
+        if let Some(why) = cluster.obstacle_of_step(&step.action, step.at_ms, &named) {
+            return Some(Problem::Impossible(why));
         }
-        problem
+        let followers = step
+            .action
+            .nodes()
+            .into_iter()
+            .filter(|role| *role == Node::Follower);
+        let is_short = followers.count() > cluster.unnamed_followers();
+        cluster.apply(&step.action, step.at_ms, &named);
+        is_short.then_some(Problem::NoFreshFollower)
     };
     plan.steps.iter().enumerate().map(problem).collect()
 }
 
 impl Cluster<'_> {
     /// `named` are the positions of the step's nodes among the members.
-    fn problem(&self, action: &Action, at_ms: u32, named: &[usize]) -> Option<String> {
+    fn obstacle_of_step(&self, action: &Action, at_ms: u32, named: &[usize]) -> Option<String> {
         let roles = action.nodes();
         let leaders = roles.iter().filter(|role| **role == Node::Leader).count();
         let followers = roles.iter().filter(|role| **role == Node::Follower).count();
@@ -133,7 +164,12 @@ impl Cluster<'_> {
 
     fn apply(&mut self, action: &Action, at_ms: u32, named: &[usize]) {
         for &position in named {
+            match action {
+                Action::Nodes(Verb::Lead, _) => self.leader = Some(position),
+                _ => _ = self.leader.take_if(|leader| *leader == position),
+            }
             let member = &mut self.members[position];
+            member.is_named = true;
             let verb = match action {
                 Action::Nodes(verb, _) => *verb,
                 Action::Disk(_, fault) if fault.full || fault.fail_next > 1 => {
@@ -169,6 +205,15 @@ impl Cluster<'_> {
         let lacks_majority = 2 * self.running_voters() <= self.voters;
         self.without_majority_ms =
             lacks_majority.then(|| self.without_majority_ms.unwrap_or(at_ms));
+    }
+
+    /// At least this many voters follow, and have had no step yet.
+    fn unnamed_followers(&self) -> usize {
+        let is_named_voter =
+            |it: &&Member| it.is_named && !it.is_learner && it.life != Life::Removed;
+        let named = self.members.iter().filter(is_named_voter).count();
+        self.voters
+            .saturating_sub(named + usize::from(self.leader.is_none()))
     }
 
     /// At most this many run.

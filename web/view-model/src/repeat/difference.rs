@@ -9,6 +9,14 @@ use crate::settings::labels;
 use model::experiments::repeat::{Action, Plan};
 use model::settings::{Setting, Settings};
 
+/// How a phrase begins that names a step which only the other plan has.
+const LACKS: &str = "without “";
+
+/// Whether a phrase only repeats what one about the other plan says.
+pub fn is_about_missing_step(phrase: &str) -> bool {
+    phrase.starts_with(LACKS)
+}
+
 /// The phrases that are true of `plan`, but not of `other`. Empty if the two do the same.
 pub fn contrast(plan: &Plan, other: &Plan) -> Vec<String> {
     let mut phrases = Vec::new();

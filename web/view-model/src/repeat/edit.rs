@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::check::{self, Problem};
 use super::fields::{self, Key, Part, settings_after};
 use super::kind::{self, KINDS};
 use super::names::Names;
@@ -14,7 +15,7 @@ use model::experiments::repeat::{Action, DURATION_MAX_MS, Node, Plan, Step};
 use model::experiments::write_rate::WriteRate;
 use model::settings::{Behaviour, Setting, Settings};
 
-/// A new step comes this many milliseconds after the last one. A run that must be lengthened ends as long after its last step.
+/// The usual time before the first step, between two steps, and after the last one, in milliseconds.
 const GAP_MS: u32 = 5_000;
 const DURATION_MIN_MS: u32 = 1_000;
 const FAILED_WRITES_MAX: u64 = 1_000_000;
@@ -38,11 +39,7 @@ pub fn apply(link: &Link, side: usize, edit: &Edit) -> Result<(String, Option<Pa
     let plan = link.plan_mut(side);
     let part = match *edit {
         Edit::Add => {
-            let last = plan.steps.last();
-            let at_ms = (last.map_or(0, |step| step.at_ms) + GAP_MS).min(DURATION_MAX_MS);
-            let last = last.map_or(&Action::HealAll, |step| &step.action);
-            let action = kind::likely_after(last, plan.steps.len().saturating_sub(1));
-            plan.steps.push(Step { at_ms, action });
+            add_step(plan);
             Sheet::new(plan).write_into(plan, Some(plan.steps.len() - 1))
         }
         Edit::Delete(position) => {
@@ -95,6 +92,26 @@ pub fn for_card(mut plan: Plan) -> Plan {
         plan.writes = Some(WriteRate::Fast);
     }
     plan
+}
+
+/// Adds the likeliest step, in the rhythm of the last two. So repeated presses restart one node after the other.
+fn add_step(plan: &mut Plan) {
+    let (last_ms, gap_ms) = match &plan.steps[..] {
+        [.., before, last] if before.at_ms < last.at_ms => (last.at_ms, last.at_ms - before.at_ms),
+        steps => (steps.last().map_or(0, |step| step.at_ms), GAP_MS),
+    };
+    let at_ms = (last_ms + gap_ms).min(DURATION_MAX_MS);
+    plan.duration_ms = plan.duration_ms.max(at_ms + gap_ms).min(DURATION_MAX_MS);
+    let action = kind::likely_after(&plan.steps);
+    plan.steps.push(Step { at_ms, action });
+    if check::problems(plan).last() == Some(&Some(Problem::NoFreshFollower))
+        && let Some(step) = plan.steps.last_mut()
+    {
+        step.action
+            .nodes_mut()
+            .into_iter()
+            .for_each(|node| *node = Node::Leader);
+    }
 }
 
 /// Changes the start or the end.

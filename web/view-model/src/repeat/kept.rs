@@ -16,13 +16,13 @@ use crate::time_bar::axis::Span;
 use crate::timeline::lanes::Lane;
 use crate::timeline::marks::Mark;
 use crate::timeline::{STALLED_MIN_MS, Timeline};
-use model::Actor;
 use model::account::list::{Deed, Done};
 use model::experiments::ledger::Checked;
 use model::experiments::repeat::cast::Cast;
 use model::experiments::repeat::link::run_name;
 use model::experiments::repeat::visit::RunId;
 use model::experiments::repeat::{Plan, Progress};
+use model::{Actor, ClusterAction};
 
 /// Writes are stored in this many parts of a millisecond.
 const PARTS: f64 = 10.0;
@@ -56,8 +56,48 @@ enum Flaw {
     Stopped,
     /// The step at this position couldn't be done.
     Failed(usize),
-    /// Somebody else, or the browser, did something to the cluster.
-    Disturbed,
+    Disturbed(Disturbance),
+}
+
+/// What somebody else, or the browser, did to a run's cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Disturbance {
+    Action,
+    Load,
+    Move,
+    ClosedTab,
+    FrozenNode,
+}
+
+impl Disturbance {
+    /// `None` for a link's own steps, and for the starts of nodes, which those cause too.
+    pub fn of(done: &Done) -> Option<Self> {
+        Some(match done.deed {
+            Deed::Asked {
+                by: Actor::Link, ..
+            }
+            | Deed::Started { .. } => return None,
+            Deed::Asked {
+                action: ClusterAction::MoveToTab(_),
+                ..
+            }
+            | Deed::Moved { .. } => Self::Move,
+            Deed::Asked { .. } => Self::Action,
+            Deed::Load => Self::Load,
+            Deed::TabEnded { .. } => Self::ClosedTab,
+            Deed::Frozen { .. } => Self::FrozenNode,
+        })
+    }
+
+    fn words(self) -> &'static str {
+        match self {
+            Self::Action => "a fault, a repair or a setting that isn't among its steps",
+            Self::Load => "a generated load",
+            Self::Move => "a node's move to another tab",
+            Self::ClosedTab => "the end of a tab that ran a node",
+            Self::FrozenNode => "the browser, which froze a node",
+        }
+    }
 }
 
 /// A [`Group`] in few bytes. Its times count from the run's start, and then from each other.
@@ -116,7 +156,7 @@ impl KeptRun {
             .filter(|done| span.holds(done.at_ms));
         let flaw = match *progress {
             Progress::Failed { step, .. } => Some(Flaw::Failed(step.unwrap_or_default())),
-            Progress::Finished => done.any(is_foreign).then_some(Flaw::Disturbed),
+            Progress::Finished => done.find_map(Disturbance::of).map(Flaw::Disturbed),
             _ => Some(Flaw::Stopped),
         };
         let packed = |groups: &[Group]| groups.iter().map(|group| pack(group, from_ms)).collect();
@@ -211,9 +251,7 @@ impl KeptRun {
         Some(match self.stored.flaw {
             Some(Flaw::Stopped) => format!("was stopped after {}", self.time(self.facts().to_ms)),
             Some(Flaw::Failed(step)) => format!("ended early, because step {} failed", step + 1),
-            Some(Flaw::Disturbed) => {
-                "was disturbed by something that isn't among its steps".to_owned()
-            }
+            Some(Flaw::Disturbed(by)) => format!("was disturbed by {}", by.words()),
             None if stalled_ms >= STALLED_MIN_MS => {
                 format!(
                     "measured nothing for {}, because the tab was too busy or frozen",
@@ -223,17 +261,6 @@ impl KeptRun {
             None => return None,
         })
     }
-}
-
-/// Whether something other than a link's steps has done this. Nodes also start by themselves.
-pub fn is_foreign(done: &Done) -> bool {
-    !matches!(
-        done.deed,
-        Deed::Asked {
-            by: Actor::Link,
-            ..
-        } | Deed::Started { .. }
-    )
 }
 
 fn pack(group: &Group, start_ms: f64) -> Packed {

@@ -4,7 +4,7 @@ use crate::map::impairment::ImpairmentKind as Links;
 use crate::nodes::verb::Verb as MenuVerb;
 use crate::settings::form;
 use model::experiments::fault::Failure;
-use model::experiments::repeat::{Action, Node, Verb, Ways};
+use model::experiments::repeat::{Action, Node, Step, Verb, Ways};
 use model::settings::{Setting, Settings};
 use model::{Change, DiskFault, LinkFault};
 
@@ -143,8 +143,16 @@ pub fn first_change(setting: &Setting, settings: &Settings) -> Change {
     Change::of(&[(setting.name, &value)])
 }
 
-/// The step that most likely follows: the repair of the last one, or else a new fault. `position` is that of the last one.
-pub fn likely_after(last: &Action, position: usize) -> Action {
+/// The step that most likely follows: the repair of the last one, the same fault for the next node, or else a first fault.
+pub fn likely_after(steps: &[Step]) -> Action {
+    let position = steps.len().saturating_sub(1);
+    let last = steps.last().map_or(&Action::HealAll, |step| &step.action);
+    if let [.., fault, _] = steps
+        && let Action::Nodes(Verb::Restart | Verb::Resume, _) = last
+        && let Action::Nodes(verb @ (Verb::Crash | Verb::ShutDown | Verb::Pause), _) = fault.action
+    {
+        return Action::Nodes(verb, vec![Node::Follower]);
+    }
     let places = 0..last.places();
     let same = Vec::from_iter(places.map(|place| Node::OfStep {
         step: position,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::comparison::{Comparison, Side};
-use super::difference::contrast;
+use super::difference::{contrast, is_about_missing_step};
 use super::kept::KeptRun;
 use super::names::nth_letter;
 use super::words;
@@ -88,7 +88,7 @@ impl Runs {
             .unwrap_or(0)
     }
 
-    /// The newest experiment that has run all plans of a link, with the newest run of each.
+    /// The newest experiment that has run all plans of a link, with the newest run of each. A single run comes with its baseline.
     pub fn of_link(&self, link: &Link) -> Option<(RunId, Vec<RunId>)> {
         self.0.iter().rev().find_map(|newest| {
             let experiment = newest.facts().experiment;
@@ -103,6 +103,9 @@ impl Runs {
                         .last()?,
                 );
             }
+            if let [only] = found[..] {
+                found.extend(self.baseline(only));
+            }
             found.sort_unstable();
             Some((experiment, found))
         })
@@ -111,26 +114,43 @@ impl Runs {
     /// The lines of the card, each with its repetitions.
     pub fn sides(&self, experiment: Option<RunId>) -> Vec<Side> {
         let listed = Vec::from_iter(self.listed(experiment));
-        let side = |(position, run): (usize, &&Arc<KeptRun>)| {
+        let mut sides = Vec::<Side>::new();
+        for run in &listed {
             let facts = run.facts();
-            // The first run is named by how it differs from the second.
-            let other = listed.get(usize::from(position == 0));
+            let twin = sides.iter().find(|side| side.first().plan == run.plan);
+            // The first run is named by how it differs from the next other one.
+            let other = listed.iter().find(|other| other.plan != run.plan);
+            let name = match twin {
+                Some(twin) if facts.name.is_empty() => format!("{}, again", twin.name),
+                _ => name(
+                    &facts.name,
+                    &run.plan,
+                    other.map(|other| &other.plan),
+                    sides.is_empty(),
+                ),
+            };
             let repetitions = self
                 .0
                 .iter()
                 .filter(|it| it.facts().repeats == Some(facts.id));
-            Side {
-                letter: letter(facts.number),
-                name: name(
-                    &facts.name,
-                    &run.plan,
-                    other.map(|it| (&it.plan, it.facts().number)),
-                    position == 0,
-                ),
+            sides.push(Side {
+                letter: nth_letter(LETTERS, facts.number as usize),
+                name,
                 runs: [*run].into_iter().chain(repetitions).cloned().collect(),
-            }
-        };
-        listed.iter().enumerate().map(side).collect()
+            });
+        }
+        sides
+    }
+
+    /// The other run with the fewest differences. One without any is the last choice, because it shows only chance.
+    pub fn baseline(&self, id: RunId) -> Option<RunId> {
+        let run = self.get(id)?;
+        let others = self
+            .listed(Some(run.facts().experiment))
+            .filter(|it| it.facts().id != id);
+        let closest =
+            others.min_by_key(|other| contrast(&run.plan, &other.plan).len().wrapping_sub(1));
+        closest.map(|other| other.facts().id)
     }
 
     /// `None` if none of the ticked runs exists.
@@ -147,14 +167,14 @@ impl Runs {
         ids.dedup();
         let earlier = |id| {
             let first = self.listed(Some(id)).next()?;
-            let step = words::steps(&first.plan).into_iter().next();
             let runs = count(self.listed(Some(id)).count() as u64, "run", "runs");
             Some(Earlier {
                 id,
                 began_ms: first.facts().from_ms,
                 title: format!(
-                    "{} ({runs})",
-                    step.map_or("No steps".to_owned(), |line| line.text)
+                    "{}: {} ({runs})",
+                    words::size(&first.plan),
+                    gist(&first.plan)
                 ),
                 steps: first.facts().steps.clone(),
             })
@@ -169,37 +189,36 @@ impl Runs {
 
 /// The names of the two plans of a link, before they have run.
 pub fn pair_names([first, second]: &[Named; 2]) -> [String; 2] {
-    [(first, second), (second, first)].map(|(own, other)| {
-        let phrases = contrast(&own.plan, &other.plan);
-        chosen_or(&own.name, &phrases).unwrap_or_else(|| "the same steps".to_owned())
-    })
+    [(first, second, true), (second, first, false)]
+        .map(|(own, other, is_first)| name(&own.name, &own.plan, Some(&other.plan), is_first))
 }
 
-fn letter(number: u32) -> String {
-    nth_letter(LETTERS, number as usize)
-}
-
-/// `other` is the plan that the name refers to, with the number of its run.
-fn name(chosen: &str, plan: &Plan, other: Option<(&Plan, u32)>, is_first: bool) -> String {
-    let phrases = other
-        .map(|(other, _)| contrast(plan, other))
-        .unwrap_or_default();
-    chosen_or(chosen, &phrases).unwrap_or_else(|| match other {
-        Some((_, number)) if !is_first => format!("the same as {}", letter(number)),
-        _ => "the first run".to_owned(),
-    })
-}
-
-/// The name that somebody has chosen, or else the first of the differences.
-fn chosen_or(chosen: &str, phrases: &[String]) -> Option<String> {
+/// The name that somebody has chosen, or else the first differences from the `other` plan.
+fn name(chosen: &str, plan: &Plan, other: Option<&Plan>, is_first: bool) -> String {
     if !chosen.is_empty() {
-        return Some(chosen.to_owned());
+        return chosen.to_owned();
     }
+    let mut phrases = other.map(|other| contrast(plan, other)).unwrap_or_default();
+    // A step that was added later says nothing about the first run.
+    phrases.retain(|phrase| !(is_first && is_about_missing_step(phrase)));
     let (named, rest) = phrases.split_at(phrases.len().min(PHRASES_MAX));
     let more = count(rest.len() as u64, "more difference", "more differences");
     match (named, rest) {
-        ([], _) => None,
-        (_, []) => Some(named.join(", ")),
-        _ => Some(format!("{}, and {more}", named.join(", "))),
+        ([], _) => gist(plan),
+        (_, []) => named.join(", "),
+        _ => format!("{}, and {more}", named.join(", ")),
+    }
+}
+
+/// "Crash leader L, and 3 more steps".
+fn gist(plan: &Plan) -> String {
+    match &words::steps(plan)[..] {
+        [] => "no steps".to_owned(),
+        [only] => only.text.clone(),
+        [first, rest @ ..] => format!(
+            "{}, and {}",
+            first.text,
+            count(rest.len() as u64, "more step", "more steps")
+        ),
     }
 }

@@ -273,20 +273,19 @@ fn undo_always_leads_back_to_the_link() {
 fn a_new_run_is_compared_with_the_baseline() {
     let one = Queue::of_link(&open_link(VERSION_1).unwrap());
     let mut visit = Visit::default();
-    visit.on_kept(1, &one, &[]);
+    visit.on_kept(1, &one, None);
     assert_eq!((visit.experiment, visit.ticked.len()), (Some(1), 0));
-    visit.on_kept(2, &one, &[1]);
+    visit.on_kept(2, &one, Some(1));
     assert_eq!(visit.ticked, [1, 2]);
-    visit.toggle(1);
-    visit.on_kept(3, &one, &[1, 2]);
+    visit.on_kept(3, &one, Some(2));
     assert_eq!(visit.ticked, [2, 3]);
     visit.toggle(1);
     assert_eq!(visit.ticked, [1, 2]);
 
     // The runs of a pair are compared with each other.
     let pair = Queue::of_link(&open_link(VERSION_2).unwrap());
-    visit.on_kept(4, &pair, &[1, 2, 3]);
-    visit.on_kept(5, &pair.next().unwrap(), &[1, 2, 3, 4]);
+    visit.on_kept(4, &pair, Some(1));
+    visit.on_kept(5, &pair.next().unwrap(), Some(2));
     assert_eq!((visit.experiment, visit.ticked), (Some(1), vec![4, 5]));
 }
 

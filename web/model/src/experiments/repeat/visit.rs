@@ -24,6 +24,8 @@ pub struct Visit {
     pub experiment: Option<RunId>,
     /// The runs that the timeline shows, at most two.
     pub ticked: Vec<RunId>,
+    /// Whether a run is under way. A page that finds this set has interrupted one.
+    pub is_running: bool,
     /// What the card showed before, oldest first.
     earlier: Vec<String>,
 }
@@ -104,18 +106,15 @@ impl Visit {
         }
     }
 
-    /// Ticks a run that has just been kept, and the one to compare it with. `listed` are the experiment's other runs, oldest first.
-    pub fn on_kept(&mut self, run: RunId, queue: &Queue, listed: &[RunId]) {
+    /// Ticks a run that has just been kept, and the one to compare it with. That is the other run of a pair, or else its `baseline`.
+    pub fn on_kept(&mut self, run: RunId, queue: &Queue, baseline: Option<RunId>) {
         self.experiment.get_or_insert(run);
-        if queue.order().repeats.is_some() {
-            return;
+        match (queue.order().repeats, queue.position) {
+            (Some(_), _) => {}
+            (None, 0) if queue.next().is_some() => self.ticked = vec![run],
+            (None, 0) => self.ticked = baseline.map(|other| vec![other, run]).unwrap_or_default(),
+            (None, _) => self.ticked.push(run),
         }
-        let mut known = self.ticked.iter().filter(|id| listed.contains(id));
-        self.ticked = match known.next().or(listed.first()) {
-            _ if queue.next().is_some() => vec![run],
-            Some(baseline) => vec![*baseline, run],
-            None => Vec::new(),
-        };
     }
 }
 

@@ -3,13 +3,15 @@
 use leptos::prelude::*;
 
 use crate::state::repeating::Repeating;
-use crate::widgets::focus::focus_first;
-use crate::widgets::size::{rem, size_of};
+use crate::widgets::focus::{bring_into_view, focus_first};
+use crate::widgets::size::{is_phone, rem, size_of};
 use view_model::repeat::comparison::{Cell, Comparison, HEADS, Side};
 use view_model::results::words::RowText;
 
 /// The height of the line that opens the rows, with its margin.
 const ROWS_OPENER: f64 = 26.0;
+/// The height of each timeline on a phone.
+const PHONE_HEIGHT: f64 = 290.0;
 
 /// The controls that take the place of the zooms.
 #[component]
@@ -65,10 +67,14 @@ pub fn Compared(
     let lines = comparison.sides.iter().map(table_line).collect_view();
     let comparison = StoredValue::new(comparison);
     let drawn = Memo::new(move |_| {
-        let ((width, height), (_, used)) = (size.get(), used.get());
-        comparison
-            .read_value()
-            .draw((width, height - used - ROWS_OPENER), round.get())
+        let (comparison, (width, height)) = (comparison.read_value(), size.get());
+        // On a phone, the view gets the drawing's height, so that mustn't depend on the view's.
+        let height = if is_phone() {
+            PHONE_HEIGHT * comparison.sides.len() as f64
+        } else {
+            height - used.get().1 - ROWS_OPENER
+        };
+        comparison.draw((width, height), round.get())
     });
     let rows = move || {
         comparison
@@ -106,7 +112,7 @@ pub fn Compared(
                     inner_html=move || drawn.read().0.clone()
                 ></svg>
             </div>
-            <details data-testid="compared-rows">
+            <details data-testid="compared-rows" on:toggle=|event| bring_into_view(&event_target(&event))>
                 <summary>"What happened at the numbered marks"</summary>
                 {rows}
             </details>

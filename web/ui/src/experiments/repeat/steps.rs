@@ -9,7 +9,7 @@ use crate::widgets::highlight;
 use crate::widgets::input::on_escape;
 use model::experiments::repeat::Progress;
 use model::experiments::repeat::link::Link;
-use view_model::repeat::check;
+use view_model::repeat::check::{self, Problem};
 use view_model::repeat::edit::Edit;
 use view_model::repeat::fields::Part;
 use view_model::repeat::runs::pair_names;
@@ -99,7 +99,7 @@ fn PlanLine(
     repeating: Repeating,
     part: Part,
     lines: Memo<Vec<Line>>,
-    problems: Memo<Vec<Option<String>>>,
+    problems: Memo<Vec<Option<Problem>>>,
     is_running: Memo<bool>,
     open: RwSignal<Option<Part>>,
 ) -> impl IntoView {
@@ -162,7 +162,7 @@ fn PlanLine(
             </button>
             {delete}
             <p class="step-problem" data-testid=format!("step-problem-{hook}") role="status">
-                {move || problem.get().map(|why| format!("This step can't work. {why}"))}
+                {move || problem.read().as_ref().map(Problem::text)}
             </p>
             <Show when=move || is_open.get()>
                 <div class="form" on:keydown=on_escape(close)>

@@ -81,7 +81,7 @@ impl Side {
             0 => Cell::new(Vec::new(), Unit::Count),
             _ => Cell {
                 value: grouped(lost),
-                detail: format!("of {} checked", grouped(writes)),
+                detail: format!("in a sample of {}", grouped(writes)),
             },
         }
     }

@@ -9,7 +9,7 @@ mod picture;
 use std::sync::Arc;
 
 pub use self::figures::{Cell, HEADS};
-use super::difference::contrast;
+use super::difference::{contrast, is_about_missing_step};
 use super::kept::KeptRun;
 use super::names::Names;
 use crate::measure::rank_test::{self, Significance};
@@ -150,13 +150,14 @@ impl Comparison {
         if of_a.is_empty() && of_b.is_empty() {
             return vec!["Both have the same settings and the same steps.".to_owned()];
         }
-        let line =
-            |side: &Side, phrases: Vec<String>| format!("{}: {}.", side.letter, phrases.join(", "));
-        vec![
-            line(a, of_a),
-            line(b, of_b),
-            "All other settings and steps are the same.".to_owned(),
-        ]
+        let line = |(side, mut phrases): (&Side, Vec<String>)| {
+            phrases.retain(|phrase| !is_about_missing_step(phrase));
+            (!phrases.is_empty()).then(|| format!("{}: {}.", side.letter, phrases.join(", ")))
+        };
+        let lines = [(a, of_a), (b, of_b)].into_iter().filter_map(line);
+        lines
+            .chain(["All other settings and steps are the same.".to_owned()])
+            .collect()
     }
 
     /// The sentences below the table.

@@ -82,7 +82,7 @@ fn one_run_of_each_has_totals_but_no_verdict() {
     assert_eq!(titles, ["A: without pre-vote", "B: with pre-vote"]);
     assert_eq!(cells(&comparison, 0)[..3], ["0.70 s", "0.70 s", "1"]);
     assert_eq!(cells(&comparison, 1)[..3], ["0 s", "0 s", "0"]);
-    assert_eq!(cells(&comparison, 1)[5..], ["0", "0 (of 20 checked)"]);
+    assert_eq!(cells(&comparison, 1)[5..], ["0", "0 (in a sample of 20)"]);
     assert_eq!(
         comparison.notes(),
         ["There are too few runs to tell a difference from chance."]
@@ -141,7 +141,7 @@ fn a_run_that_was_disturbed_or_stopped_does_not_count() {
     runs.put(keep(facts(6, CURE), &Progress::Stopped, &history(5_000.0)));
     let comparison = compare(&runs);
     assert_eq!(cells(&comparison, 0)[0], "0.81 s (0.70–0.91)");
-    assert_eq!(cells(&comparison, 0)[6], "2 (of 49 checked)");
+    assert_eq!(cells(&comparison, 0)[6], "2 (in a sample of 49)");
     assert_eq!(cells(&comparison, 1)[0], "0 s");
     let notes = comparison.notes().concat();
     assert!(
@@ -195,7 +195,7 @@ fn a_run_of_version_1_opens_completely() {
             "25 ms",
             "902 ms",
             "0",
-            "0 (of 16 checked)"
+            "0 (in a sample of 16)"
         ]
     );
     let picture = comparison.svg_file("today", 0);
@@ -262,10 +262,52 @@ fn the_name_of_a_run_stays_text_and_hides_no_difference() {
 }
 
 #[test]
+fn a_run_is_named_by_its_difference_and_compared_with_the_closest() {
+    let (mut runs, healed) = (Runs::default(), format!("{CURE}/9:heal"));
+    let mut add = |id: u64, steps: &str| {
+        let facts = Facts {
+            repeats: None,
+            number: id as u32 - 1,
+            ..facts(id, steps)
+        };
+        runs.put(keep(facts, &Progress::Finished, &history(0.0)));
+        (
+            runs.sides(Some(1)).pop().unwrap().title(),
+            runs.baseline(id),
+        )
+    };
+    assert_eq!(add(1, OUTAGE), ("A: Crash the leader".to_owned(), None));
+    assert_eq!(add(2, CURE), ("B: with pre-vote".to_owned(), Some(1)));
+    assert_eq!(
+        add(3, CURE),
+        ("C: with pre-vote, again".to_owned(), Some(1))
+    );
+    assert_eq!(
+        add(4, &healed),
+        (
+            "D: with pre-vote, with “Heal all links” at 9 s".to_owned(),
+            Some(2)
+        )
+    );
+    assert_eq!(
+        runs.comparison(Some(1), &[2, 4]).unwrap().differences(),
+        [
+            "D: with “Heal all links” at 9 s.",
+            "All other settings and steps are the same."
+        ]
+    );
+    runs.remove(1);
+    assert_eq!(runs.sides(Some(1))[0].title(), "B: Crash the leader");
+}
+
+#[test]
 fn a_link_finds_its_runs_again_and_letters_stay() {
     let mut runs = alternate(&[700.0, 0.0, 900.0, 0.0]);
     assert_eq!(runs.of_link(&compare(&runs).link()), Some((1, vec![1, 2])));
-    assert_eq!(runs.earlier(None)[0].title, "Crash the leader (2 runs)");
+    assert_eq!(
+        runs.earlier(None)[0].title,
+        "3 nodes: Crash the leader (2 runs)"
+    );
     assert_eq!(runs.remove(1), [1, 3]);
     assert_eq!(runs.sides(Some(1))[0].letter, "B");
     assert_eq!(runs.next_number(Some(1)), 2);

@@ -1,6 +1,6 @@
 //! Changes plans as the card does.
 
-use crate::repeat::check::problems;
+use crate::repeat::check::{Problem, problems};
 use crate::repeat::difference::contrast;
 use crate::repeat::edit::{Edit, apply, for_card};
 use crate::repeat::fields::{Input, Key, Part, fields};
@@ -148,8 +148,34 @@ fn a_new_step_repairs_the_last_one() {
     card.enter(Part::Start, "nodes", "5").unwrap();
     assert_eq!(
         card.plan().write(),
-        "1/nodes=5,pre_vote=off,seconds=25/5:crash:leader/10:restart:step1/15:impair:leader-to-step1:delay_ms=300/20:heal"
+        "1/nodes=5,pre_vote=off,seconds=25/5:crash:leader/10:restart:step1/15:impair:follower-to-step1:delay_ms=300/20:heal"
     );
+}
+
+#[test]
+fn repeated_presses_restart_each_node_once() {
+    let mut card = Card::new("nodes=5,seconds=5/1:stop:leader/3:restart:step1");
+    for _ in 0..8 {
+        card.edit(Edit::Add).unwrap();
+    }
+    let faults = Vec::from_iter(card.lines().into_iter().step_by(2));
+    let nodes = [
+        "leader L",
+        "follower X",
+        "follower Y",
+        "follower Z",
+        "leader M",
+    ];
+    assert_eq!(faults, nodes.map(|node| format!("Shut down {node}")));
+    assert_eq!(
+        (card.plan().steps[9].at_ms, card.plan().duration_ms),
+        (19_000, 21_000)
+    );
+    assert!(problems(card.plan()).iter().all(Option::is_none));
+    // One of the four other nodes leads by then.
+    card.enter(Part::Step(8), "node-0", "another follower")
+        .unwrap();
+    assert_eq!(problems(card.plan())[8], Some(Problem::NoFreshFollower));
 }
 
 #[test]
@@ -273,12 +299,17 @@ fn a_step_that_cannot_work_is_marked() {
         ),
     ] {
         let mut found = problems(Card::new(&format!("seconds=9{plan}")).plan());
-        let last = found.pop().flatten();
+        let last = found.pop().flatten().as_ref().map(Problem::text);
         assert!(
             last.as_ref().is_some_and(|it| it.contains(why)),
             "{plan}: {last:?}"
         );
-        assert!(found.iter().all(Option::is_none), "{plan}: {found:?}");
+        assert!(
+            !found
+                .iter()
+                .any(|it| matches!(it, Some(Problem::Impossible(_)))),
+            "{plan}: {found:?}"
+        );
     }
     for plan in [
         "/1:crash:leader/2:restart:step1/3:stop:follower/4:restart:step3",
@@ -289,7 +320,12 @@ fn a_step_that_cannot_work_is_marked() {
         ",nodes=2/1:stop:follower/2:restart:step1",
     ] {
         let found = problems(Card::new(&format!("seconds=9{plan}")).plan());
-        assert!(found.iter().all(Option::is_none), "{plan}: {found:?}");
+        assert!(
+            !found
+                .iter()
+                .any(|it| matches!(it, Some(Problem::Impossible(_)))),
+            "{plan}: {found:?}"
+        );
     }
 }
 
