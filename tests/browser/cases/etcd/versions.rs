@@ -177,7 +177,7 @@ pub async fn etcd_member_cut_off(case: &Case) -> Result<()> {
     etcd.stand(0, Standing::Leaderless);
     tab.shows_claim(Claim::Page(Observation::ReportedLeader {
         node: 2,
-        term: 5,
+        term: 6,
     }))
     .await?;
     let asked = || (etcd.asked(0, RANGE).0, etcd.asked(0, PUT).0);

@@ -212,6 +212,16 @@ pub async fn from_a_failover_to_its_rows(case: &Case) -> Result<()> {
     let violations = tab.violations().await?;
     ensure!(violations.is_empty(), "{violations:?}");
 
+    tab.press("row-tick").await?;
+    tab.says("ticked-answer", "Tick a second row").await?;
+    tab.execute("document.querySelectorAll('[data-testid=row-tick]')[1].click()")
+        .await?;
+    tab.says_all(
+        "ticked-answer",
+        &["Nothing fails", "Leader crashes", "a typical write took"],
+    )
+    .await?;
+
     tab.choose("measure-fault", "pause").await?;
     tab.set("measure-link-loss-pct", "5 %").await?;
     tab.until("(await tabraft.settings()).linkLossPct").await?;

@@ -88,6 +88,7 @@ pub async fn saved_run(case: &Case) -> Result<()> {
     tab.choose_file("run-file", &path).await?;
     tab.until("document.querySelector('#files').hidden").await?;
     tab.says("run-about", &then.cluster).await?;
+    tab.press("close-timeline").await?;
     ensure!(cluster_shown(&tab).await? == then.cluster);
     tab.shows_leader_in(next, later).await?;
     tab.shows_past(true).await?;

@@ -79,6 +79,9 @@ pub async fn diagram_of_a_live_cluster(case: &Case) -> Result<()> {
     tab.press("show-diagram").await?;
     tab.until(IS_CLOSED).await?;
     tab.execute(other).await?;
+    for button in ["close-timeline", "show-diagram"] {
+        tab.press(button).await?;
+    }
     tab.until(IS_OPEN).await?;
     tab.until("the('run-about')").await?;
     let list = tab.says("diagram-list", "later”").await?;

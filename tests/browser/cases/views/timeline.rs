@@ -112,6 +112,17 @@ pub async fn timeline_shows_a_flapping_follower(case: &Case) -> Result<()> {
     tab.press("zoom-30s").await?;
     tab.until(&format!("/crashed/.test({})", lane(leader)))
         .await?;
+    // The oldest row is more than 30 seconds ago. Choosing it moves the span, and leaves out the crash.
+    let choose_oldest = "document.querySelector('.result-list li:last-child .line').click()";
+    tab.until("!the('timeline-mark-1')").await?;
+    tab.execute(choose_oldest).await?;
+    tab.until(&format!(
+        "the('timeline-mark-1') && !/crashed/.test({})",
+        lane(leader)
+    ))
+    .await?;
+    tab.execute(choose_oldest).await?;
+    tab.until("the('zoom-30s').ariaPressed === 'true'").await?;
     tab.press("zoom-all").await?;
 
     tab.press("timeline-mark-2").await?;
@@ -161,7 +172,9 @@ pub async fn timeline_shows_a_flapping_follower(case: &Case) -> Result<()> {
         }
     }
     tab.bring_axe().await?;
-    look(&tab, "timeline").await.map(drop)
+    look(&tab, "timeline").await?;
+    tab.press("results-clear").await?;
+    tab.until(&format!("{DOWNTIMES}.length === 0")).await
 }
 
 /// A simulated write takes simulated time. A recording has the same timeline, and its picture can be saved.
@@ -190,7 +203,6 @@ pub async fn timeline_of_a_simulation_and_its_recording(case: &Case) -> Result<(
         .await?;
     viewer.claims("failover", "Crashed").await?;
     viewer.execute("const saved = await tabraft.exportRun(); await tabraft.put('k', 'later'); await tabraft.openRun(saved)").await?;
-    viewer.press("show-timeline").await?;
     viewer.until(has_writes).await?;
     viewer.press("timeline-mark-1").await?;
     save(&viewer, "timeline-svg").await?;

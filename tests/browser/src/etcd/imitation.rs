@@ -110,6 +110,7 @@ type Pairs = BTreeMap<Vec<u8>, Pair>;
 struct World {
     members: Vec<Member>,
     leader: usize,
+    term: u64,
     /// The key-value pairs at each revision, from 1.
     revisions: Vec<Arc<Pairs>>,
     /// Older revisions can't be read.
@@ -152,6 +153,7 @@ impl Imitation {
         let me = Self(Arc::new(Mutex::new(World {
             members: vec![],
             leader: 0,
+            term: 5,
             revisions: vec![Arc::default(), Arc::default()],
             compacted: 0,
             compactions: 0,
@@ -237,6 +239,7 @@ impl Imitation {
         if standing == Standing::Leaderless && world.leader == at {
             let connected = |it: &Member| it.standing == Standing::Connected && !it.is_learner;
             world.leader = world.members.iter().position(connected).unwrap_or(at);
+            world.term += 1;
         }
     }
 
@@ -376,7 +379,7 @@ impl Imitation {
                     "cluster_id": "14841639068965178418",
                     "member_id": id(at),
                     "revision": revision.to_string(),
-                    "raft_term": "5",
+                    "raft_term": self.world().term.to_string(),
                 });
                 reply["header"] = header;
                 if path == "/v3/watch" {
@@ -590,7 +593,7 @@ impl World {
         let index = (self.revision() + 10).to_string();
         let mut status = json!({
             "version": member.version.name, "dbSize": "20480", "raftIndex": index,
-            "raftTerm": "5", "raftAppliedIndex": index,
+            "raftTerm": self.term.to_string(), "raftAppliedIndex": index,
         });
         match member.standing {
             // etcd's JSON omits zeros.

@@ -51,7 +51,8 @@ impl DiagramSwitch {
         switch
     }
 
-    /// Opens it for an exercise, another program's trace, single steps, and a replay. A recording opens the timeline instead.
+    /// Opens it for an exercise, another program's trace, single steps, and a replay. A recording opens the timeline instead,
+    /// until it is closed.
     /// Each does so when it begins, so that people can close it again. A replay that has opened it also closes it.
     pub fn open_when_needed(
         self,
@@ -66,6 +67,7 @@ impl DiagramSwitch {
             self.need();
         }
         let is_only_for_replay = StoredValue::new(false);
+        let has_opened_timeline = StoredValue::new(false);
         Effect::new(move |before: Option<[bool; 3]>| {
             let [was_run, was_stepped, was_replay] = before.unwrap_or_default();
             let (is_run, is_replay) = (shown.viewing.get(), replay.is_on());
@@ -81,7 +83,11 @@ impl DiagramSwitch {
             let has_opened = is_run && !was_run;
             let is_trace = shown.foreign.get_untracked();
             if has_opened && !is_trace {
+                has_opened_timeline.set_value(!untrack(|| navigation.shows_timeline()));
                 navigation.open_timeline();
+            } else if was_run && !is_run && std::mem::take(&mut *has_opened_timeline.write_value())
+            {
+                navigation.leave_timeline();
             }
             if has_opened && is_trace || is_stepped && !was_stepped || is_replay && !was_replay {
                 self.need();

@@ -296,8 +296,14 @@ pub fn ShareItems(
         Engine::Room | Engine::Etcd => ("", None),
     };
     let offers_link = about.is_some();
+    // A measurement isn't among the steps, so its own link takes the place of theirs.
+    let is_measure = Memo::new(move |_| sharing.place.get() == Place::Measure && !viewing.get());
     let offers_edit = Memo::new(move |_| {
-        is_shown.get() && engine == Engine::Tabs && !viewing.get() && sharing.has_own_actions()
+        is_shown.get()
+            && engine == Engine::Tabs
+            && !viewing.get()
+            && !is_measure.get()
+            && sharing.has_own_actions()
     });
     let remarks = Memo::new(move |_| {
         let capture = offers_edit.get().then(|| sharing.capture())?.ok()?;
@@ -316,7 +322,6 @@ pub fn ShareItems(
         refused.set(None);
         action.run_anyway(async move { Ok(copy_or_ask(client, link.await?).await) });
     };
-    let is_measure = Memo::new(move |_| sharing.place.get() == Place::Measure && !viewing.get());
     let copy_table = move |_| {
         let text = sharing.table();
         action.run_anyway(async move {
@@ -368,7 +373,7 @@ pub fn ShareItems(
             <button
                 type="button"
                 data-testid=link_hook
-                hidden=move || !offers_link || viewing.get()
+                hidden=move || !offers_link || viewing.get() || is_measure.get()
                 on:click=move |_| copy(sharing.link().boxed_local())
             >
                 <b>{label}</b>
