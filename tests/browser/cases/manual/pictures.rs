@@ -191,12 +191,15 @@ pub async fn pictures_of_an_experiment(case: &Case) -> Result<()> {
     timeline::writes_go_on(&tab, 180).await?;
     save_marked(&tab, "downtime", ".lab > .timeline", &[]).await?;
     tab.press("timeline-mark-1").await?;
-    save_marked(&tab, "list", ".result-list", &[]).await?;
+    save_marked(&tab, "list", ".guide", &[]).await?;
     tab.press("results-share").await?;
     save_marked(&tab, "share", ".share-menu", &[]).await?;
     repeated::begin(&tab, "results-link-edit").await?;
     tab.press("step-1").await?;
     tab.until("the('plan-kind')").await?;
+    // The picture gets a margin.
+    tab.execute("document.querySelector('.repeat').style = 'padding: 8px'")
+        .await?;
     save_marked(&tab, "experiment", ".repeat", &[]).await
 }
 
