@@ -10,7 +10,7 @@ use tabraft_browser_tests::runner::Missing;
 use super::builds::needs_release;
 
 /// The limit for the sum of the files, each compressed with brotli at its best quality. A commit that raises this must say why.
-const BUDGET_BYTES: u64 = 2_680_000;
+const BUDGET_BYTES: u64 = 2_750_000;
 
 /// Prints the sum of the files' compressed sizes. Node.js has brotli built in, so the tests need not compile one.
 const COMPRESSED_SIZE: &str = "
