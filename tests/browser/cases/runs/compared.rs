@@ -101,6 +101,7 @@ pub async fn an_outage_is_compared_with_its_cure(case: &Case) -> Result<()> {
         ensure!(picture.contains(words), "the picture lacks {words:?}");
     }
     tab.press("results-share").await?;
+    tab.until("[...document.querySelectorAll('.share > button')].every((it) => it.scrollWidth <= it.clientWidth)").await?;
     tab.press("results-link-pair").await?;
     tab.says("results-told", "#repeat=2/").await?;
     let link: String = tab
@@ -115,6 +116,10 @@ pub async fn an_outage_is_compared_with_its_cure(case: &Case) -> Result<()> {
     other.says_exactly("repeat-run", "Run both").await?;
     begin(&other, "repeat-run").await?;
     shows_outage_and_cure(&other).await?;
+    // The link finds its runs again.
+    other.navigate(&case.server.blank()).await?;
+    other.go_to(&link).await?;
+    other.says_exactly("repeat-run", "Run both again").await?;
     browser.kill().await
 }
 

@@ -249,7 +249,12 @@ impl Repeating {
             &rows,
         );
         let stored = run.map_or(Ok(()), |run| self.store(run));
-        let baseline = self.runs.read_untracked().baseline(id);
+        // The totals of a part of a run would look better than they are.
+        let baseline = self
+            .runs
+            .read_untracked()
+            .baseline(id)
+            .filter(|_| ended.progress == Progress::Finished);
         self.change(|visit| visit.on_kept(id, queue, baseline));
         stored
     }
@@ -259,6 +264,15 @@ impl Repeating {
         let stored = kept::store(run.facts().id, &run.encode());
         self.runs.update(|runs| runs.put(run));
         stored
+    }
+
+    /// Lets the card show another experiment, whose first plan has these `steps`.
+    pub fn open(self, experiment: RunId, steps: String) {
+        let listed = self.runs.read_untracked().listed_ids(Some(experiment));
+        self.change(|visit| visit.open(experiment, steps, &listed));
+        self.progress.set(Progress::Waiting);
+        self.running.set(None);
+        self.navigation.open_timeline();
     }
 
     pub fn rename(self, id: RunId, name: &str) {

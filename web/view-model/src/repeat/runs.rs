@@ -142,14 +142,16 @@ impl Runs {
         sides
     }
 
-    /// The other run with the fewest differences. One without any is the last choice, because it shows only chance.
+    /// The other run with the fewest differences. It prefers one that counts, and one that differs at all.
     pub fn baseline(&self, id: RunId) -> Option<RunId> {
         let run = self.get(id)?;
         let others = self
             .listed(Some(run.facts().experiment))
             .filter(|it| it.facts().id != id);
-        let closest =
-            others.min_by_key(|other| contrast(&run.plan, &other.plan).len().wrapping_sub(1));
+        let closest = others.min_by_key(|other| {
+            let differences = contrast(&run.plan, &other.plan).len();
+            (other.flaw().is_some(), differences == 0, differences)
+        });
         closest.map(|other| other.facts().id)
     }
 
@@ -167,7 +169,14 @@ impl Runs {
         ids.dedup();
         let earlier = |id| {
             let first = self.listed(Some(id)).next()?;
-            let runs = count(self.listed(Some(id)).count() as u64, "run", "runs");
+            let runs = count(
+                self.0
+                    .iter()
+                    .filter(|run| run.facts().experiment == id)
+                    .count() as u64,
+                "run",
+                "runs",
+            );
             Some(Earlier {
                 id,
                 began_ms: first.facts().from_ms,

@@ -17,10 +17,11 @@ use crate::widgets::styled::Styled;
 use model::experiments::repeat::Progress;
 use model::experiments::repeat::link::Link;
 use model::experiments::repeat::visit::{Queue, Visit};
-use view_model::repeat::comparison::ROUNDS;
+use view_model::repeat::comparison::{Comparison, ROUNDS};
 use view_model::repeat::names::Names;
 use view_model::repeat::words;
 
+const RUN_AGAIN: &str = "Run both again";
 const RUN_BUTTON: &str = ".repeat .main";
 
 /// Shows nothing on other pages.
@@ -125,28 +126,43 @@ fn Buttons(client: Client, repeating: Repeating, is_running: Memo<bool>) -> impl
         action,
         ..
     } = repeating;
+    // The ticked pair, unless the card shows another one. Two buttons for two different pairs would be confused.
+    let again = Memo::new(move |_| {
+        let is_offered = |it: &Comparison| {
+            let link = link.read();
+            it.pair().is_some()
+                && (matches!(*link, Link::One(_)) || link.plans() == it.link().plans())
+        };
+        comparison.get().filter(is_offered)
+    });
+    let is_pair = move || matches!(*link.read(), Link::Pair(_));
+    let run_again = move || {
+        if let Some(comparison) = again.get_untracked().filter(|_| action.may_act()) {
+            repeating.begin(&comparison.again());
+        }
+    };
     let press = move |_| {
         if is_running.get_untracked() {
             repeating.stop();
+        } else if untrack(|| is_pair() && again.read().is_some()) {
+            run_again();
         } else if action.may_act() {
             repeating.begin(&Queue::of_link(&link.get_untracked()));
         }
     };
-    let label = move || match *link.read() {
+    let label = move || match (is_pair(), again.read().is_some()) {
         _ if is_running.get() => "Stop",
-        Link::One(_) => "Run it",
-        Link::Pair(_) => "Run both",
+        (false, _) => "Run it",
+        (true, false) => "Run both",
+        (true, true) => RUN_AGAIN,
     };
-    let again = move |_| {
-        if let Some(comparison) = comparison.get_untracked().filter(|_| action.may_act()) {
-            repeating.begin(&comparison.again());
-        }
+    let time = move || match again.get().map(|it| it.link()) {
+        Some(pair) => format!(
+            "{ROUNDS} more runs of each, {}",
+            words::time_of(&pair.plans(), ROUNDS)
+        ),
+        None => words::time_of(&link.read().plans(), 1),
     };
-    let about_again = Memo::new(move |_| {
-        let pair = comparison.get()?.link();
-        let time = words::time_of(&pair.plans(), ROUNDS);
-        matches!(pair, Link::Pair(_)).then(|| format!("{ROUNDS} more runs of each, {time}"))
-    });
     let turn = client
         .cluster()
         .repeat
@@ -185,13 +201,13 @@ fn Buttons(client: Client, repeating: Repeating, is_running: Memo<bool>) -> impl
                 data-testid="repeat-again"
                 aria-describedby="repeat-time"
                 aria-disabled=move || action.disabled()
-                hidden=move || about_again.read().is_none()
-                on:click=again
+                hidden=move || is_pair() || again.read().is_none()
+                on:click=move |_| run_again()
             >
-                "Run both again"
+                {RUN_AGAIN}
             </button>
             <small id="repeat-time" hidden=is_running>
-                {move || about_again.get().unwrap_or_else(|| words::time_of(&link.read().plans(), 1))}
+                {time}
             </small>
         </div>
         <p

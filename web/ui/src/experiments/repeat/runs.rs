@@ -133,11 +133,10 @@ fn earlier_line(repeating: Repeating, earlier: Earlier, doomed: Doomed) -> impl 
         title,
         steps,
     } = earlier;
-    let (navigation, began) = (Navigation::get(), day_and_time(began_ms));
+    let began = day_and_time(began_ms);
     let listed = move || repeating.runs.read_untracked().listed_ids(Some(id));
     let open = move |_| {
-        repeating.change(|visit| visit.open(id, steps.clone(), &listed()));
-        navigation.open_timeline();
+        repeating.open(id, steps.clone());
         focus_first(RUN_BUTTON);
     };
     let question = format!("Delete all runs of the experiment of {began}?");

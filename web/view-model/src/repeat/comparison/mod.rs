@@ -21,6 +21,8 @@ use model::experiments::repeat::visit::{Order, Queue, RunId};
 /// difference.
 pub const ROUNDS: usize = 3;
 
+const TEST: &str = "(Mann–Whitney U test, 5 % level)";
+
 /// A run with its repetitions.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Side {
@@ -162,7 +164,7 @@ impl Comparison {
 
     /// The sentences below the table.
     pub fn notes(&self) -> Vec<String> {
-        let mut notes = Vec::new();
+        let mut notes = Vec::from_iter(self.sides.iter().flat_map(Side::notes));
         let counts = Vec::from_iter(self.sides.iter().map(|side| side.counted().count()));
         if counts.iter().any(|count| *count > 1) {
             let of_side = |(side, runs): (&Side, &usize)| {
@@ -174,11 +176,12 @@ impl Comparison {
             };
             let runs = Vec::from_iter(self.sides.iter().zip(&counts).map(of_side)).join(" and ");
             notes.push(format!(
-                "The table has the medians of {runs}, with their ranges. Lost writes are added up."
+                "The table has the medians of {runs}, with their ranges. Lost writes are added up over all runs."
             ));
+        } else if self.pair().is_some() {
+            notes.push("The table has one run of each.".to_owned());
         }
         notes.extend(self.verdict());
-        notes.extend(self.sides.iter().flat_map(Side::notes));
         notes
     }
 
@@ -206,10 +209,10 @@ impl Comparison {
         has_writes.then(
             || match rank_test::significance(&samples[0], &samples[1], 1) {
                 Significance::TooFew => {
-                    "There are too few runs to tell a difference from chance.".to_owned()
+                    "These are too few runs to tell a difference from chance. That takes four of each.".to_owned()
                 }
                 Significance::Unclear => {
-                    format!("The difference in {figure} is not statistically significant.")
+                    format!("The difference in {figure} is not statistically significant {TEST}.")
                 }
                 Significance::Significant => {
                     let [lower, higher] = if rank_test::is_lower(&samples[0], &samples[1]) {
@@ -218,7 +221,7 @@ impl Comparison {
                         [b, a]
                     };
                     format!(
-                        "{} had {less} than {}. The difference is statistically significant.",
+                        "{} had {less} than {}. The difference is statistically significant {TEST}.",
                         lower.letter, higher.letter
                     )
                 }

@@ -85,7 +85,10 @@ fn one_run_of_each_has_totals_but_no_verdict() {
     assert_eq!(cells(&comparison, 1)[5..], ["0", "0 (in a sample of 20)"]);
     assert_eq!(
         comparison.notes(),
-        ["There are too few runs to tell a difference from chance."]
+        [
+            "The table has one run of each.",
+            "These are too few runs to tell a difference from chance. That takes four of each."
+        ]
     );
 }
 
@@ -306,7 +309,7 @@ fn a_link_finds_its_runs_again_and_letters_stay() {
     assert_eq!(runs.of_link(&compare(&runs).link()), Some((1, vec![1, 2])));
     assert_eq!(
         runs.earlier(None)[0].title,
-        "3 nodes: Crash the leader (2 runs)"
+        "3 nodes: Crash the leader (4 runs)"
     );
     assert_eq!(runs.remove(1), [1, 3]);
     assert_eq!(runs.sides(Some(1))[0].letter, "B");
