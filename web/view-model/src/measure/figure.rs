@@ -38,18 +38,12 @@ impl Figure {
     pub fn of_pair(pair: [&Row; 2]) -> Self {
         let own = pair.map(Self::of);
         let lacks_fault = pair.iter().any(|row| row.failure.fault == Fault::None);
-        let wanted = match own {
-            [a, b] if a == b => a,
-            _ if lacks_fault || own.iter().all(|it| it.is_latency()) => {
-                if own.contains(&Self::P99) {
-                    Self::P99
-                } else {
-                    Self::P50
-                }
-            }
-            _ if own.contains(&Self::AnyWait) => Self::AnyWait,
-            _ => Self::Wait,
+        let [usual, other] = if lacks_fault || own.iter().all(|it| it.is_latency()) {
+            [Self::P50, Self::P99]
+        } else {
+            [Self::Wait, Self::AnyWait]
         };
+        let wanted = if own.contains(&other) { other } else { usual };
         if pair.iter().all(|row| wanted.is_measured_by(row)) {
             wanted
         } else {

@@ -235,6 +235,8 @@ fn a_row_without_a_fault_leads_with_its_latency() {
             "Nothing fails, the later row: a typical write took 198 ms."
         ]
     );
+    let asked = ask(Question::Servers, |_| Some(9));
+    assert!(pair(&asked, &asked[1..]).lines[0].ends_with("a typical write took 9 ms."));
     let mut old = near.clone();
     old[0]
         .trials
