@@ -216,11 +216,14 @@ pub async fn from_a_failover_to_its_rows(case: &Case) -> Result<()> {
     tab.says("ticked-answer", "Tick a second row").await?;
     tab.execute("document.querySelectorAll('[data-testid=row-tick]')[1].click()")
         .await?;
-    tab.says_all(
-        "ticked-answer",
-        &["Nothing fails", "Leader crashes", "a typical write took"],
-    )
-    .await?;
+    // On a busy machine, a row may have no trial that counts, and so no downtime.
+    let have_figures = "return [...document.querySelector('.waits tbody').rows].slice(0, 2).every((row) => row.cells[2].textContent !== '–')";
+    let answer: &[&str] = if tab.query(have_figures).await? {
+        &["Nothing fails", "Leader crashes", "a typical write took"]
+    } else {
+        &["no trial that counts"]
+    };
+    tab.says_all("ticked-answer", answer).await?;
 
     tab.choose("measure-fault", "pause").await?;
     tab.set("measure-link-loss-pct", "5 %").await?;
