@@ -76,7 +76,6 @@ async fn shows_outage_and_cure(tab: &Tab) -> Result<()> {
 /// With the mouse alone: an outage becomes an experiment, and gets its cure beside it. The pair's link gives a new profile the same.
 pub async fn an_outage_is_compared_with_its_cure(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
-    tab.on_screen(Screen::new(1366, 650, false)).await?;
     timeline::switch_pre_vote(&tab).await?;
     let follower = tab.healthy(3).await? % 3 + 1;
     timeline::choose_in_menu(&tab, follower, "flap").await?;
