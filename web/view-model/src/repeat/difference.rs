@@ -9,24 +9,30 @@ use crate::settings::labels;
 use model::experiments::repeat::{Action, Plan};
 use model::settings::{Setting, Settings};
 
-/// How a phrase begins that names a step which only the other plan has.
-const LACKS: &str = "without “";
-
-/// Whether a phrase only repeats what one about the other plan says.
-pub fn is_about_missing_step(phrase: &str) -> bool {
-    phrase.starts_with(LACKS)
+/// Phrases that are true of one plan, but not of another. There are none if the two do the same.
+#[derive(Default)]
+pub struct Contrast {
+    /// What the plan has.
+    pub own: Vec<String>,
+    /// The steps that only the other plan has.
+    pub missing: Vec<String>,
 }
 
-/// The phrases that are true of `plan`, but not of `other`. Empty if the two do the same.
-pub fn contrast(plan: &Plan, other: &Plan) -> Vec<String> {
-    let mut phrases = Vec::new();
-    phrases.extend((plan.settings.nodes != other.settings.nodes).then(|| words::size(plan)));
-    phrases.extend(of_settings(&plan.settings, &other.settings));
-    phrases.extend((plan.writes != other.writes).then(|| words::writes(plan.writes)));
-    phrases.extend(of_steps(plan, other));
+impl Contrast {
+    pub fn all(self) -> Vec<String> {
+        [self.own, self.missing].concat()
+    }
+}
+
+pub fn contrast(plan: &Plan, other: &Plan) -> Contrast {
+    let (mut own, steps) = (Vec::new(), of_steps(plan, other));
+    own.extend((plan.settings.nodes != other.settings.nodes).then(|| words::size(plan)));
+    own.extend(of_settings(&plan.settings, &other.settings));
+    own.extend((plan.writes != other.writes).then(|| words::writes(plan.writes)));
+    own.extend(steps.own);
     let end = format!("ends at {}", words::seconds(plan.duration_ms.into()));
-    phrases.extend((plan.duration_ms != other.duration_ms).then_some(end));
-    phrases
+    own.extend((plan.duration_ms != other.duration_ms).then_some(end));
+    Contrast { own, ..steps }
 }
 
 fn of_settings(own: &Settings, other: &Settings) -> Vec<String> {
@@ -60,7 +66,7 @@ fn of_settings(own: &Settings, other: &Settings) -> Vec<String> {
     phrases
 }
 
-fn of_steps(plan: &Plan, other: &Plan) -> Vec<String> {
+fn of_steps(plan: &Plan, other: &Plan) -> Contrast {
     let (lines, others) = (words::steps(plan), words::steps(other));
     let quoted = |line: &Line| format!("“{}” at {}", line.text, line.time);
     if lines.len() != others.len() {
@@ -76,11 +82,10 @@ fn of_steps(plan: &Plan, other: &Plan) -> Vec<String> {
                     .map(|line| format!("{word} {}", quoted(line))),
             )
         };
-        return [
-            only(&lines, others.clone(), "with"),
-            only(&others, lines, "without"),
-        ]
-        .concat();
+        return Contrast {
+            own: only(&lines, others.clone(), "with"),
+            missing: only(&others, lines, "without"),
+        };
     }
     let mut phrases = Vec::new();
     // One phrase stands for all steps whose action was exchanged in the same way.
@@ -107,5 +112,8 @@ fn of_steps(plan: &Plan, other: &Plan) -> Vec<String> {
             words::listed(numbers)
         )
     }));
-    phrases
+    Contrast {
+        own: phrases,
+        missing: Vec::new(),
+    }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::comparison::{Comparison, Side};
-use super::difference::{contrast, is_about_missing_step};
+use super::difference::contrast;
 use super::kept::KeptRun;
 use super::names::nth_letter;
 use super::words;
@@ -149,7 +149,7 @@ impl Runs {
             .listed(Some(run.facts().experiment))
             .filter(|it| it.facts().id != id);
         let closest = others.min_by_key(|other| {
-            let differences = contrast(&run.plan, &other.plan).len();
+            let differences = contrast(&run.plan, &other.plan).all().len();
             (other.flaw().is_some(), differences == 0, differences)
         });
         closest.map(|other| other.facts().id)
@@ -207,9 +207,9 @@ fn name(chosen: &str, plan: &Plan, other: Option<&Plan>, is_first: bool) -> Stri
     if !chosen.is_empty() {
         return chosen.to_owned();
     }
-    let mut phrases = other.map(|other| contrast(plan, other)).unwrap_or_default();
+    let found = other.map(|other| contrast(plan, other)).unwrap_or_default();
     // A step that was added later says nothing about the first run.
-    phrases.retain(|phrase| !(is_first && is_about_missing_step(phrase)));
+    let phrases = if is_first { found.own } else { found.all() };
     let (named, rest) = phrases.split_at(phrases.len().min(PHRASES_MAX));
     let more = count(rest.len() as u64, "more difference", "more differences");
     match (named, rest) {

@@ -25,7 +25,7 @@ pub fn ComparedControls(repeating: Repeating) -> impl IntoView {
     });
     let option = move |round: usize| {
         view! {
-            <option value=round prop:selected=move || repeating.round.get().min(rounds.get() - 1) == round>
+            <option value=round prop:selected=move || repeating.round.get().min(rounds.get().saturating_sub(1)) == round>
                 {format!("Run {} of {}", round + 1, rounds.get())}
             </option>
         }

@@ -2,8 +2,10 @@
 
 use super::Side;
 use crate::measure::figure::median;
+use crate::repeat::kept::KeptRun;
 use crate::repeat::totals::Totals;
 use crate::text::figures::grouped;
+use model::experiments::ledger::Checked;
 
 pub const HEADS: [&str; 7] = [
     "downtime",
@@ -32,10 +34,7 @@ enum Unit {
 impl Side {
     /// One for each of the [`HEADS`].
     pub fn cells(&self) -> [Cell; 7] {
-        let mut runs = Vec::from_iter(self.counted());
-        if runs.is_empty() {
-            runs.push(self.first());
-        }
+        let runs = self.in_table();
         let cell = |unit, of: fn(&Totals) -> Option<f64>| {
             Cell::new(
                 runs.iter().filter_map(|run| of(&run.totals)).collect(),
@@ -56,27 +55,53 @@ impl Side {
 
     /// Its main result, for its line in the card: "3.70 s of downtime (median of 4 runs)".
     pub fn summary(&self) -> String {
-        let [total, .., lost] = self.cells();
-        let mut text = match total.value.as_str() {
-            Cell::UNKNOWN => "no writes".to_owned(),
-            "0 s" => "no downtime".to_owned(),
-            value => format!("{value} of downtime"),
+        let totals = Vec::from_iter(self.in_table().into_iter().map(|run| run.totals));
+        let downtime_ms = median(
+            totals
+                .iter()
+                .filter_map(|it| Some(it.downtime_ms?[0]))
+                .collect(),
+        );
+        let mut text = match downtime_ms {
+            None => "no writes".to_owned(),
+            Some(0.0) if totals.iter().all(|it| it.is_exact) => "no downtime".to_owned(),
+            Some(_) => format!("{} of downtime", self.cells()[0].value),
         };
         match self.counted().count() {
             0 => text += ", but the run doesn't count",
             1 => {}
             runs => text += &format!(" (median of {runs} runs)"),
         }
-        if !["0", Cell::UNKNOWN].contains(&lost.value.as_str()) {
-            text += &format!(", writes lost: {}", lost.value);
+        if let Checked {
+            lost: lost @ 1.., ..
+        } = self.checked()
+        {
+            text += &format!(", writes lost: {}", grouped(lost));
         }
         text
     }
 
+    /// The runs that count, or else the first.
+    fn in_table(&self) -> Vec<&KeptRun> {
+        let counted = Vec::from_iter(self.counted());
+        if counted.is_empty() {
+            vec![self.first()]
+        } else {
+            counted
+        }
+    }
+
     /// A loss counts in any run, even in a disturbed one.
+    fn checked(&self) -> Checked {
+        let checks = || self.runs.iter().filter_map(|run| run.facts().checked);
+        Checked {
+            writes: checks().map(|it| it.writes).sum(),
+            lost: checks().map(|it| it.lost).sum(),
+        }
+    }
+
     fn lost(&self) -> Cell {
-        let checks = self.runs.iter().filter_map(|run| run.facts().checked);
-        let (writes, lost) = checks.fold((0, 0), |sum, it| (sum.0 + it.writes, sum.1 + it.lost));
+        let Checked { writes, lost } = self.checked();
         match writes {
             0 => Cell::new(Vec::new(), Unit::Count),
             _ => Cell {

@@ -9,7 +9,7 @@ mod picture;
 use std::sync::Arc;
 
 pub use self::figures::{Cell, HEADS};
-use super::difference::{contrast, is_about_missing_step};
+use super::difference::contrast;
 use super::kept::KeptRun;
 use super::names::Names;
 use crate::measure::rank_test::{self, Significance};
@@ -147,13 +147,12 @@ impl Comparison {
         let Some([a, b]) = self.pair() else {
             return Vec::new();
         };
-        let [of_a, of_b] =
-            [(a, b), (b, a)].map(|(own, other)| contrast(&own.first().plan, &other.first().plan));
+        let [of_a, of_b] = [(a, b), (b, a)]
+            .map(|(own, other)| contrast(&own.first().plan, &other.first().plan).own);
         if of_a.is_empty() && of_b.is_empty() {
             return vec!["Both have the same settings and the same steps.".to_owned()];
         }
-        let line = |(side, mut phrases): (&Side, Vec<String>)| {
-            phrases.retain(|phrase| !is_about_missing_step(phrase));
+        let line = |(side, phrases): (&Side, Vec<String>)| {
             (!phrases.is_empty()).then(|| format!("{}: {}.", side.letter, phrases.join(", ")))
         };
         let lines = [(a, of_a), (b, of_b)].into_iter().filter_map(line);

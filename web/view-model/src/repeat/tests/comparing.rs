@@ -146,6 +146,13 @@ fn a_run_that_was_disturbed_or_stopped_does_not_count() {
     assert_eq!(cells(&comparison, 0)[0], "0.81 s (0.70–0.91)");
     assert_eq!(cells(&comparison, 0)[6], "2 (in a sample of 49)");
     assert_eq!(cells(&comparison, 1)[0], "0 s");
+    assert_eq!(
+        Vec::from_iter(comparison.sides.iter().map(|side| side.summary())),
+        [
+            "0.81 s of downtime (median of 2 runs), writes lost: 2",
+            "no downtime (median of 2 runs)"
+        ]
+    );
     let notes = comparison.notes().concat();
     assert!(
         notes.contains("Run 3 of A doesn't count: it was disturbed")

@@ -339,7 +339,7 @@ fn a_plan_is_described_by_how_it_differs() {
             contrast(new.plan(), old.plan()),
             contrast(old.plan(), new.plan()),
         ]
-        .map(|it| it.join(", "))
+        .map(|it| it.all().join(", "))
     };
     assert_eq!(differences("=9", "=9,pre_vote=on"), ["", ""]);
     assert_eq!(
