@@ -82,7 +82,8 @@ impl WriteLog {
                 self.waits.stop();
             }
         } else if now_ms - last_ms > silence_max_ms {
-            self.report.stalls.push((last_ms, now_ms));
+            let from_ms = self.short_wait().map_or(last_ms, |wait| wait.0);
+            self.report.stalls.push((from_ms, now_ms));
             self.end_wait();
         }
         self.waits.tick(now_ms);
@@ -110,6 +111,9 @@ impl WriteLog {
         self.pending = self.pending.saturating_sub(is_to_cluster.into());
         if end == WriteEnd::Acknowledged {
             add(&mut self.report.acknowledged, write);
+            if let Some(wait) = self.short_wait() {
+                extend(&mut self.report.observed, wait, 0.0);
+            }
             self.end_wait();
             extend(&mut self.report.answers, (now_ms, now_ms), WAIT_MIN_MS);
             extend(&mut self.report.observed, (now_ms, now_ms), 0.0);
@@ -167,21 +171,25 @@ impl WriteLog {
         self.waits.stop();
     }
 
+    /// The present wait, if it is too short to be reported.
+    ///
+    /// It only counts as observed if an acknowledgement ends it. Otherwise a tab that wakes for an instant between two stalls would
+    /// seem to have seen the end of an outage.
+    fn short_wait(&self) -> Option<Span> {
+        let since_ms = self.waits.since_ms()?;
+        (self.waited_ms - since_ms < WAIT_MIN_MS).then_some((since_ms, self.waited_ms))
+    }
+
     fn report_wait(&mut self) {
-        let Some(since_ms) = self
-            .waits
-            .since_ms()
-            .filter(|_| self.waited_ms > self.reported_ms)
-        else {
+        let is_due = self.waited_ms > self.reported_ms && self.short_wait().is_none();
+        let Some(since_ms) = self.waits.since_ms().filter(|_| is_due) else {
             return;
         };
         let wait = (since_ms, self.waited_ms);
         self.reported_ms = self.waited_ms;
         extend(&mut self.report.observed, wait, 0.0);
-        if wait.1 - wait.0 >= WAIT_MIN_MS {
-            self.report.waits.pop_if(|last| last.0 == wait.0);
-            self.report.waits.push(wait);
-        }
+        self.report.waits.pop_if(|last| last.0 == wait.0);
+        self.report.waits.push(wait);
     }
 }
 

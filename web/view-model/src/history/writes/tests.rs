@@ -144,6 +144,47 @@ fn a_stalled_tab_measures_nothing() {
     assert_eq!(figures(&split), ["≥ 5.61 s"]);
 }
 
+/// The outages of a tab whose write waits from 1 s to 20 s. It is stalled from 4 s to 16 s, except for a few milliseconds at 10 s.
+fn around_two_stalls(awake_ms: f64, meanwhile: impl Fn(&mut WriteLog)) -> Vec<String> {
+    let (mut log, mut series) = (WriteLog::default(), WriteSeries::default());
+    let steps = |from: u32, to: u32| (from..=to).step_by(250).map(f64::from);
+    let moments = steps(1_000, 4_000)
+        .chain([10_000.0, 10_000.0 + awake_ms])
+        .chain(steps(16_000, 20_000));
+    for (step, now_ms) in moments.enumerate() {
+        log.advance(now_ms, 500.0);
+        match step {
+            0 => log.on_sent(Target::Cluster),
+            13 => meanwhile(&mut log),
+            _ if now_ms == 20_000.0 => log.on_end(Target::Cluster, 1_000.0, WriteEnd::Acknowledged),
+            _ => {}
+        }
+        log.take().inspect(|report| series.add(report));
+    }
+    figures(&series)
+}
+
+#[test]
+fn a_tab_that_wakes_between_two_stalls_splits_an_outage_only_with_an_acknowledgement() {
+    let ends_and_writes_again = |end| {
+        move |log: &mut WriteLog| {
+            log.on_end(Target::Cluster, 1_000.0, end);
+            log.on_sent(Target::Cluster);
+        }
+    };
+    for (awake_ms, figure) in [(0.0, "≥ 7.00 s"), (5.0, "≥ 7.00 s"), (40.0, "≥ 7.04 s")] {
+        assert_eq!(around_two_stalls(awake_ms, |_| {}), [figure]);
+        assert_eq!(
+            around_two_stalls(awake_ms, ends_and_writes_again(WriteEnd::Failed)),
+            [figure]
+        );
+    }
+    assert_eq!(
+        around_two_stalls(5.0, ends_and_writes_again(WriteEnd::Acknowledged)),
+        ["≥ 3.00 s", "≥ 4.00 s"]
+    );
+}
+
 #[test]
 fn two_tabs_make_one_outage_in_any_order_of_their_reports() {
     let down = 2_000.0..24_000.0;
