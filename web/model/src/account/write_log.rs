@@ -82,8 +82,7 @@ impl WriteLog {
                 self.waits.stop();
             }
         } else if now_ms - last_ms > silence_max_ms {
-            let from_ms = self.short_wait().map_or(last_ms, |wait| wait.0);
-            self.report.stalls.push((from_ms, now_ms));
+            self.report.stalls.push((last_ms, now_ms));
             self.end_wait();
         }
         self.waits.tick(now_ms);

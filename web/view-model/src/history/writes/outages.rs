@@ -20,7 +20,7 @@ const SPANS_MAX: usize = 4_096;
 const LATE_MS: f64 = 5_000.0;
 /// Another tab takes the writing over within this many milliseconds.
 const TAKEOVER_MS: f64 = 3_000.0;
-/// Two waits with a longer stall between them are separate outages.
+/// Two waits that are further apart are separate outages, even if the tab was stalled in between.
 const STALL_MAX_MS: f64 = 60_000.0;
 
 /// A time in which writes were waiting, and none was acknowledged. Kept runs store it.
@@ -232,12 +232,9 @@ impl Observations {
 
     /// Whether only a stalled or closed tab has interrupted the waiting.
     fn are_one_outage(&self, (_, from_ms): Span, (to_ms, _): Span) -> bool {
-        let is_stall =
-            |stall: &Span| stall.0 <= from_ms + TAKEOVER_MS && stall.1 >= to_ms - TAKEOVER_MS;
-        let is_explained = to_ms - from_ms <= TAKEOVER_MS
-            || to_ms - from_ms <= STALL_MAX_MS
-                && self.stalls.between(from_ms, to_ms).iter().any(is_stall);
-        is_explained
+        let mut unexplained = self.stalls.gaps((from_ms, to_ms));
+        to_ms - from_ms <= STALL_MAX_MS
+            && unexplained.all(|gap| gap.1 - gap.0 <= TAKEOVER_MS)
             && self.answers.between(from_ms, to_ms).is_empty()
             && self.unknown((from_ms, to_ms)).eq([(from_ms, to_ms)])
     }

@@ -186,6 +186,28 @@ fn a_tab_that_wakes_between_two_stalls_splits_an_outage_only_with_an_acknowledge
 }
 
 #[test]
+fn an_outage_goes_on_through_stalls_with_a_short_pause_between_them() {
+    let outages_with_stalls = |stalls: [(f64, f64); 2]| {
+        let waits = vec![(1_000.0, 4_000.0), (16_000.0, 20_000.0)];
+        let report = WriteReport {
+            observed: waits.clone(),
+            waits,
+            stalls: stalls.into(),
+            ..WriteReport::default()
+        };
+        outages(&of_reports([&report])).len()
+    };
+    assert_eq!(
+        outages_with_stalls([(4_000.0, 9_000.0), (10_000.0, 16_000.0)]),
+        1
+    );
+    assert_eq!(
+        outages_with_stalls([(4_000.0, 6_000.0), (10_000.0, 16_000.0)]),
+        2
+    );
+}
+
+#[test]
 fn two_tabs_make_one_outage_in_any_order_of_their_reports() {
     let down = 2_000.0..24_000.0;
     let first = reports(
