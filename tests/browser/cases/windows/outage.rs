@@ -64,6 +64,14 @@ async fn all_agree(case: &Case, tabs: &[&Tab], pages: &[&Tab], stopwatch: f64) -
             .all(|(_, seconds)| (seconds - stopwatch).abs() <= ERROR_MAX),
         "{all:?} instead of {stopwatch} s"
     );
+    for tab in tabs {
+        let excess = "const line = document.querySelector('[data-testid=counter-downtime]'); return line.scrollHeight - line.clientHeight";
+        let excess: i32 = tab.query(excess).await?;
+        ensure!(
+            excess <= 1,
+            "the line below the bars covers {excess} px of what follows"
+        );
+    }
     pages[0].picture("outage").await?;
     Ok(all[0].0.clone())
 }
