@@ -80,7 +80,7 @@ pub async fn fields_and_time_have_labels(case: &Case) -> Result<()> {
 pub async fn a_dot_marks_changed_settings(case: &Case) -> Result<()> {
     let tab = case.open_healthy(3, "").await?;
     tab.press("open-settings").await?;
-    tab.until("the('settings-tick-ms')?.closest('.setting').innerText.includes('every 50 ms, or every 200 ms')").await?;
+    tab.until("/every 50 ms.*only every 200 ms/.test(the('settings-tick-ms')?.closest('.setting').innerText)").await?;
     tab.until("the('settings-dot').hidden").await?;
     tab.press("settings-pre-vote").await?;
     tab.until("the('settings-dot').offsetWidth && the('settings-dot').ariaLabel === 'Preset: Browser tabs, changed'")
