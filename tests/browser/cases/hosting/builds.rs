@@ -4,10 +4,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
+use axum::http::StatusCode;
+use axum::response::IntoResponse;
 use tabraft_browser_tests::build::{between, copy, numberless};
-use tabraft_browser_tests::case::{dist, workspace};
+use tabraft_browser_tests::case::{Case, dist, workspace};
 use tabraft_browser_tests::runner::Missing;
-use tabraft_browser_tests::server::{COLLECTOR, MOUNT, with_collector};
+use tabraft_browser_tests::server::{COLLECTOR, MOUNT, file, with_collector};
 use tabraft_browser_tests::tab::Tab;
 
 /// Only a release build knows the size of its wasm module, and downloads its workers' files in advance.
@@ -16,6 +18,20 @@ pub fn needs_release() -> Result<()> {
         return Ok(());
     }
     Err(Missing("this is no release build: run `make build`".into()).into())
+}
+
+/// Serves the page as a visitor gets it. Other tests get it without its build's number.
+pub fn serve_with_number(case: &Case) {
+    case.server.behave(|path, bytes| {
+        Some(match bytes {
+            Some(page) if path == MOUNT => file(
+                path,
+                with_collector(&page, "/_harness/script/collector.js").ok()?,
+            ),
+            Some(bytes) => file(path, bytes),
+            None => StatusCode::NOT_FOUND.into_response(),
+        })
+    });
 }
 
 /// Waits until a page with a build number has done what it does by itself after it has opened.

@@ -1,5 +1,6 @@
 //! Makes the manual's pictures of the main page. Those of a feature are made beside its cases.
 
+use crate::hosting::builds::serve_with_number;
 use crate::windows::{counts_on, open_all};
 use crate::{runs::compared, runs::repeated, views::timeline};
 use base64::prelude::*;
@@ -209,6 +210,8 @@ pub async fn pictures_of_the_timeline(case: &Case) -> Result<()> {
     let link = readme
         .find("?begin#repeat=")
         .and_then(|at| readme[at..].split(')').next());
+    // The saved picture names its build.
+    serve_with_number(case);
     let tab = case
         .open_at(&case.server.page(link.context("the README has no link")?))
         .await?;

@@ -4,15 +4,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use axum::http::StatusCode;
-use axum::response::IntoResponse;
 use tabraft_browser_tests::entry;
 use tabraft_browser_tests::image::Image;
 use tabraft_browser_tests::prelude::*;
 use tabraft_browser_tests::runner::{BOTH, Entry, NONE, number_from};
-use tabraft_browser_tests::server::{MOUNT, file, with_collector};
 
-use crate::hosting::builds::until_settled;
+use crate::hosting::builds::{serve_with_number, until_settled};
 
 const CASES: &[Entry] = &[
     entry!(NONE of BOTH, self::power_cuts_lose_relaxed_writes).alone(),
@@ -102,20 +99,6 @@ async fn power_cuts_lose_relaxed_writes(case: &Case) -> Result<()> {
         }
     }
     bail!("{CONTROL_CUTS_MAX} cuts lost no relaxed write, so cuts prove nothing on this machine")
-}
-
-/// Serves the page as a visitor gets it. Other tests get it without its build's number.
-fn serve_with_number(case: &Case) {
-    case.server.behave(|path, bytes| {
-        Some(match bytes {
-            Some(page) if path == MOUNT => file(
-                path,
-                with_collector(&page, "/_harness/script/collector.js").ok()?,
-            ),
-            Some(bytes) => file(path, bytes),
-            None => StatusCode::NOT_FOUND.into_response(),
-        })
-    });
 }
 
 /// A browser with its profile on an image.
